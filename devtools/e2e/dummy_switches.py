@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import io
 import os
 import subprocess
 import tempfile
@@ -14,6 +15,7 @@ from harness import DEADLINE_SECONDS, eventually
 from scapy.utils import RawPcapReader
 
 PORTS = (1, 2, 3, 4)
+PCAP_HEADER_BYTES, RECORD_HEADER_BYTES = 24, 16
 PROBE_TYPES = (b"\x88\xcc", b"\x89\x42")
 
 
@@ -57,10 +59,12 @@ class DummySwitches:
         """Returns the ports and frames, in hexadecimal, that were sent since the last call. Probes are left out."""
         frames = []
         for port in PORTS:
-            with contextlib.closing(RawPcapReader(f"{self.directory}/{bridge}-{port}.pcap")) as file:
-                recorded = [frame.hex() for frame, _ in file if frame[12:14] not in PROBE_TYPES]
-            frames += [(port, frame) for frame in recorded[self._reported[bridge, port] :]]
-            self._reported[bridge, port] = len(recorded)
+            with open(f"{self.directory}/{bridge}-{port}.pcap", "rb") as file:
+                header = file.read(PCAP_HEADER_BYTES)
+                file.seek(self._reported[bridge, port], os.SEEK_CUR)
+                recorded = [frame for frame, _ in RawPcapReader(io.BytesIO(header + file.read()))]
+            frames += [(port, frame.hex()) for frame in recorded if frame[12:14] not in PROBE_TYPES]
+            self._reported[bridge, port] += sum(RECORD_HEADER_BYTES + len(frame) for frame in recorded)
         return sorted(frames)
 
 

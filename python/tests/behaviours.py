@@ -73,12 +73,12 @@ def no_app_replaces_or_removes_the_rule_of_another(net):
 
 
 def firewalls_share_an_exception_and_keep_their_own_order(net):
-    exception = "udp,udp_dst=80", [], {"priority": 200, "goto_table": 6}
+    exception = "udp,udp_dst=80", "allow", {"priority": 200}
     stop_first = net.start(with_rules("first", exception, (DENIED, "drop", {"priority": 100})))
     second = with_rules("second", exception, (DENIED, "drop", {"priority": 100}))
     net.start(second)
     stop_first()
-    second.add_flow(1, DENIED, [], priority=101, goto_table=6)
+    second.add_flow(1, DENIED, "allow", priority=101)
     net.until(lambda: not is_blocked(net, 81))
     second.remove_flow(1, DENIED, priority=101)
     net.until(lambda: len(rules_of(net, "second")) == 2)

@@ -7,7 +7,7 @@ import time
 
 import pytest
 from scapy.layers.inet import IP, UDP, Ether
-from vantage_sdn import App, Hop, NotFound, VantageError
+from vantage_sdn import App, Hop, VantageError
 from vantage_sdn.testing import Network
 
 H1, H2 = "00:00:00:00:00:01", "00:00:00:00:00:02"
@@ -162,14 +162,15 @@ def test_keeps_rules_while_it_runs_and_explains_wrong_ones():
         stop = net.start(app)
 
         def owners():
-            plumbing = "core", "requests"  # The latter owns the copies of drop rules.
+            plumbing = "core", "requests"  # The latter owns the rules that combine the apps.
             return sorted(flow.owner for flow in net.flows() if flow.owner not in plumbing and flow.state == "ADDED")
 
         app.add_flow(1, "in_port=1", 2)
         app.add_flow(1, "in_port=2", 1, ephemeral=True)
         app.add_flow(1, "udp", 1, priority=7)
-        with pytest.raises(VantageError, match="would replace a rule of rules"):
-            keeper.add_flow(1, "udp", 2, priority=7)
+        app.add_flow(1, "sctp", "count", table=4)
+        with pytest.raises(VantageError, match="cannot be combined with the rule .* of rules"):
+            keeper.add_flow(1, "ip", "count", table=4)
         keeper.add_flow(1, "udp", "drop", priority=7)
         assert net.ping("h1", "h2", timeout=120)
         app.add_flow(1, {}, "controller", priority=0)
@@ -179,7 +180,7 @@ def test_keeps_rules_while_it_runs_and_explains_wrong_ones():
             app.add_flow(1, {"tcp_dst": 80}, 1)
         with pytest.raises(VantageError, match="OFPBAC_BAD_OUT_PORT"):
             app.add_flow(1, "arp", "normal")
-        with pytest.raises(NotFound, match="no switch"):
+        with pytest.raises(VantageError, match="no switch"):
             app.add_flow(9, "arp", 1)
         app.add_group(1, 7, "fast-failover", [1, ["dec_ttl", 2]])
         app.add_meter(1, 3, kbps=1000)
@@ -234,17 +235,17 @@ def test_reads_counters_and_removes_groups_and_meters():
     with Network("single,3") as net:
         net.add_group(1, 7, "select", [2, 3], weights=[1, 0])
         net.add_meter(1, 3, pps=1000, burst=10)
-        net.add_flows(1, "# a comment\ncookie=0x2a,table=5,dl_type=0x88b5,actions=meter:3,group:7")
+        net.add_flows(1, "# a comment\ncookie=0x2a,dl_type=0x88b5,actions=meter:3,group:7")
         before = time.time()
         net.send("h1", frame())
         net.until(lambda: frame() in net.received("h2"))
 
         (flow,) = [each for each in net.flows(1) if each.owner == "test"]
         assert (flow.packets, flow.cookie) == (1, 42) and flow.read_at >= before - 0.001
-        assert flow.text == "cookie=0x2a,table=5,priority=32768,eth_type=0x88b5 actions=meter:3,group:7"
+        assert flow.text == "cookie=0x2a,table=20,priority=32768,eth_type=0x88b5 actions=meter:3,group:7"
         assert [(group.id, group.buckets) for group in net.groups(1)] == [(7, [["output:2"], ["output:3"]])]
         assert [(meter.id, meter.rate) for meter in net.meters(1)] == [(3, 1000)]
-        assert [table.rules for table in net.tables(1) if table.id == 5] == [2]
+        assert [table.rules for table in net.tables(1) if table.id == 20] == [2]
         assert [port.number for port in net.edge_ports()] == [1, 2, 3]
 
         net.clear_flows()
@@ -264,7 +265,7 @@ def test_reports_what_the_switch_says():
         app.add_flow(1, "udp", ["dec_ttl", 2], cookie=9)
         net.send("h1", Ether(src=H1, dst=H2) / IP(src="10.0.0.1", dst="10.0.0.2", ttl=1) / UDP())
         net.until(lambda: packets)
-        assert [(p.reason, p.table, p.cookie, p.ip_ttl) for p in packets] == [("invalid-ttl", 5, 9, 1)]
+        assert [(p.reason, p.table, p.cookie, p.ip_ttl) for p in packets] == [("invalid-ttl", 20, 9, 1)]
 
         net.send("h1", Ether(src=H1, dst="01:80:c2:00:00:0e", type=0x88CC) / bytes(46))
         net.until(lambda: packets[-1].eth_type == 0x88CC)
@@ -290,6 +291,6 @@ def test_shows_and_accepts_names():
         assert seen == {"s1", "s2"}
         assert [host.name for host in app.hosts()] == ["h1", "h2"]
         app.add_flow("s2", "icmp", "drop", table="forwarding")
-        assert "because a rule of names on switch s2 (table 5" in app.trace("h1", "h2")
+        assert "because a rule of names on switch s2 (table 20" in app.trace("h1", "h2")
         with pytest.raises(VantageError, match="Known: s1, s2"):
             app.ports("core")

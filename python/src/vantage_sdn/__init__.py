@@ -26,7 +26,7 @@ from .model import (
 )
 from .packet import Packet
 from .rest import NotFound, Unavailable, VantageError
-from .routes import Request
+from .routes import Request, Response
 
 __all__ = [
     "Actions",
@@ -48,6 +48,7 @@ __all__ = [
     "Refusal",
     "RemovedFlow",
     "Request",
+    "Response",
     "SharedMap",
     "Switch",
     "Table",

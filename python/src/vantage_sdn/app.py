@@ -22,7 +22,7 @@ from .aio import AsyncClient
 from .client import Client
 from .connection import Connection
 from .handlers import Handlers
-from .leftovers import Leftovers, groups_and_meters
+from .leftovers import Leftovers, paths_of
 from .model import Actions, Flow, Frame, Host, Json, Refusal, RemovedFlow, Switch, switch_json
 from .packet import Packet, packet_out
 from .rest import Unavailable, VantageError, backoff, log
@@ -48,8 +48,8 @@ class App(Client, Handlers):
             before `forwarding`.
         deadline: seconds after which a packet goes on to the next app if this one has not answered. If there is no next
             app, this one gets at least ten seconds.
-        keep_flows: keeps the app's rules, groups and meters when it starts and stops. By default, they are removed
-            when it stops. At its start, it removes those of an earlier run that its handlers have not added again.
+        keep_flows: keeps the app's rules, groups, meters and intents when it starts and stops. By default, they are
+            removed when it stops. At its start, it removes those of an earlier run that it has not added again.
         standby: waits until no other copy with this name runs, and then takes over with all its stored rules.
             `VANTAGE_STANDBY=1` does the same.
         settings: the defaults of `settings`.
@@ -85,7 +85,7 @@ class App(Client, Handlers):
         }
         self._keep_flows = keep_flows
         self._leftovers: Leftovers | None = None
-        self._changes_before_start: list[Callable[[], None]] = []
+        self._changes_before_start: list[Callable[[], Any]] = []
         self._event_tasks: set[asyncio.Future[Any]] = set()
         self._failures = 0
         self._background: tuple[threading.Thread, asyncio.Task[Any]] | None = None
@@ -117,12 +117,13 @@ class App(Client, Handlers):
         self._changes_before_start.clear()
         self._clear_ephemeral()
 
-    def _store(self, method: str, path: str, item: Json, **query: str) -> None:
-        if self._leftovers:
-            self._leftovers.paths.discard(path)
+    def _store(self, method: str, path: str, item: Json, **query: str) -> Json:
         if not self._topology:
             self._changes_before_start.append(functools.partial(self._store, method, path, item, **query))
-        super()._store(method, path, item, **query)
+        response = super()._store(method, path, item, **query)
+        if self._leftovers:
+            self._leftovers.keep(path, response.get("keys", []))
+        return response
 
     def _remove(self, path: str, body: Json | None = None) -> None:
         if not self._topology:
@@ -131,7 +132,7 @@ class App(Client, Handlers):
 
     def _clear_stored(self) -> None:
         self.request("DELETE", "flows", owner=self.name)
-        for path in groups_and_meters(self):
+        for path in paths_of(self):
             self._remove(path)
 
     def _clear_ephemeral(self) -> None:
@@ -299,14 +300,15 @@ class App(Client, Handlers):
         self.settings.update({key: stored.get(key, default) for key, default in self._options["settings"].items()})
         return self.settings != before
 
-    def _find_leftovers(self, is_takeover: bool) -> Leftovers:
-        return Leftovers(self, inherits=is_takeover)
+    def _run_id(self) -> str:
+        """Identifies the code and the settings, if a standby can differ from the copy that it follows."""
+        return ""
 
     def _replace_rules(self, is_takeover: bool = False) -> None:
         """Calls the handlers for everything that exists, and then removes the rules that they have not added again."""
         failures = self._failures
         if not self._keep_flows:
-            self._leftovers = self._find_leftovers(is_takeover)
+            self._leftovers = Leftovers(self, self._run_id(), is_takeover)
             self._clear_ephemeral()
             for change in self._changes_before_start:
                 self._call(change)
@@ -320,15 +322,24 @@ class App(Client, Handlers):
                 lambda task: None if task.cancelled() else self._remove_leftovers(failures_before)
             )
             return
-        if self._leftovers and self._leftovers.switches:
+        if self._leftovers:
             if self._failures == failures_before:
                 connected = [each["id"] for each in self._topology["switch"].items() if each["connected"]]
                 self._call(self._leftovers.remove, connected)
-            else:
+            elif self._leftovers.are_left():
                 log.warning("the rules of the earlier run stay, because a handler has failed")
                 self._leftovers = None
         if self._connection:
             self._send({"type": "ready"})
+
+    async def _is_idle(self) -> bool:
+        """Returns whether the handlers have seen the present state of the network, and have all returned."""
+        for kind in self._kinds() if self._ready.is_set() else []:
+            if self._handlers[kind] and not self._topology[kind].knows(
+                await asyncio.to_thread(self._list, KINDS[kind].plural)
+            ):
+                return False
+        return not self._event_tasks
 
     async def _watch_replicas(self, connection: Connection) -> None:
         while self._connection is connection:
@@ -340,7 +351,6 @@ class App(Client, Handlers):
         return [kind for kind in KINDS if kind == "switch" or self._handlers[kind]]
 
     def _read_topology(self, again: bool = False) -> None:
-        self._tables.clear()
         for kind in self._kinds():
             self._topology[kind].replace(self._list(KINDS[kind].plural), again)
 
@@ -349,7 +359,7 @@ class App(Client, Handlers):
         if kind in KINDS:
             failures = self._failures
             self._topology[kind].change(event[kind], event["change"] == "put")
-            if kind == "switch" and self._leftovers and self._leftovers.switches:
+            if kind == "switch" and self._leftovers and self._leftovers.are_left():
                 self._remove_leftovers(failures)
         elif kind == "gap":
             self._read_topology()
@@ -357,8 +367,6 @@ class App(Client, Handlers):
     # ---- calling handlers
 
     def _notify(self, kind: str, item: Any) -> None:
-        if isinstance(item, Switch):
-            self._tables[switch_json(item)] = item.forwarding_table
         if isinstance(item, (Switch, Host)) and item.name is None and self._handlers[kind]:  # Events have no names.
             path = f"hosts/{item.mac}" if isinstance(item, Host) else f"switches/{switch_json(item)}"
             with contextlib.suppress(VantageError):

@@ -7,7 +7,7 @@ import importlib
 import re
 import time
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import Any, Literal
 from urllib.parse import quote
 
 from .maps import SharedMap
@@ -35,6 +35,7 @@ Endpoint = str | int | Host | Switch
 
 _MAX_PORT = 0xFFFFFF00
 _CONFIRM_SECONDS = 10.0
+_OWN_TABLE = 5  # Vantage replaces it by the table of the rule's owner.
 
 
 class Client:
@@ -54,7 +55,6 @@ class Client:
     def __init__(self, name: str = "python", url: str | Sequence[str] | None = None) -> None:
         self.name = name
         self._replicas = Replicas(url)
-        self._tables: dict[str, int] = {}
 
     @property
     def age(self) -> int:
@@ -155,33 +155,64 @@ class Client:
         added = [{"prefix": prefix, "via": via} for prefix, via in (add or {}).items()]
         self.request("POST", "routes", {"add": added, "withdraw": list(withdraw)})
 
-    def add_intent(self, /, name: str, a: str | Host, b: str | Host, **options: Any) -> Json:
-        """Adds or replaces an intent, which stays until it is removed. It needs the built-in app `intents`.
+    def add_intent(
+        self,
+        name: str,
+        a: str | Host,
+        b: str | Host,
+        *,
+        match: Match = "",
+        vlan: int | None = None,
+        protect: bool = False,
+        avoid_switches: Iterable[int | str | Switch] = (),
+        avoid_links: Iterable[Link] = (),
+        bandwidth_mbps: int = 0,
+        max_latency_ms: float | None = None,
+        metric: Literal["hops", "latency", "free-capacity", "weight"] | None = None,
+    ) -> Json:
+        """Adds an intent, or replaces your own one with this name. It needs the built-in app `intents`.
 
-        Returns the intent as `intents` does, as soon as its state is `INSTALLED` or `FAILED`.
+        Returns the intent as `intents` does, as soon as its state is `INSTALLED` or `FAILED`. Like a rule, the intent
+        of an `App` is removed when the app stops.
 
         Args:
             a: a host such as `"h1"`, or an ingress port such as `"s1/1"`.
             b: another host, or the egress port.
-            options: further fields of the REST API, such as `protect=True`, `avoid_switches=["s2"]` or `match="ip"`.
+            match: selects the packets between two ports.
+            vlan: the VLAN of two hosts.
+            protect: keeps a backup path ready that shares no link with the first.
+            bandwidth_mbps: what each link of the path must have available.
+            metric: what makes a path the best one. The default is `"hops"`.
         """
         if self.request("GET", "apps/intents")["desiredState"].lower() != "running":
             raise VantageError("intents need the built-in app. Run 'vantage app start intents'", 409)
         a, b = _endpoints(a, b).values()
         ports: Json = {"type": "point-to-point", "ingress": [a], "egress": [b]}
         ends: Json = ports if re.search("/|-eth", str(a)) else {"type": "host-to-host", "a": a, "b": b}
-        further = {re.sub("_(.)", lambda it: it[1].upper(), key): value for key, value in options.items()}
-        self.request("PUT", path := f"intents/{quote(name, '')}", {**ends, **further})
-        return self._await_answer(path, "INSTALLING")
+        options = {
+            "match": match_json(match) if match else None,
+            "vlan": vlan,
+            "protect": protect,
+            "avoidSwitches": [self._dpid(switch) for switch in avoid_switches],
+            "avoidLinks": [
+                {"from": f"{it.src:x}/{it.src_port}", "to": f"{it.dst:x}/{it.dst_port}"} for it in avoid_links
+            ],
+            "bandwidthMbps": bandwidth_mbps,
+            "maxLatencyMillis": max_latency_ms,
+            "metric": metric,
+        }
+        definition = {**ends, **{key: value for key, value in options.items() if value is not None}}
+        stored = self._store("PUT", f"intents/{quote(name, '')}", definition, owner=self.name)
+        return self._await_answer(f"intents/{quote(stored['id'], '')}", "INSTALLING")
 
     def remove_intent(self, name: str) -> None:
-        """Removes an intent, if it exists."""
-        with contextlib.suppress(NotFound):
-            self.request("DELETE", f"intents/{quote(name, '')}")
+        """Removes an intent of yours, if it exists."""
+        self._remove(f"intents/{quote(name, '')}")
 
     def intents(self) -> dict[str, Json]:
-        """Returns the intents by name. Each has a `state`, the `reason` for a failure, and its `paths`."""
-        return {each["id"]: each for each in self._list("intents")}
+        """Returns your intents by name. Each has a `state`, the `reason` for a failure, and its `paths`."""
+        own = (each for each in self._list("intents") if each.get("owner") == self.name)
+        return {each["id"].removeprefix(f"{self.name}."): each for each in own}
 
     def counters(self, switch: int | str | Switch | None = None, seconds: int | None = None) -> list[PortCounters]:
         """Reads the port counters of all switches or one. With `seconds`, it also measures rates for that long."""
@@ -226,16 +257,18 @@ class Client:
         installs it again whenever the switch has lost it.
 
         Args:
-            priority: the highest matching priority wins. Above 90, a rule wins over all built-in forwarding, and over
-                the request of an `on_packet_in` handler. In the default table, another app's drop rule always wins.
+            actions: a port, a string or a list of them. `"drop"` wins over all other apps. `"allow"` lets the packets
+                go on, unless another app drops them, and `"count"` does the same. `["controller", "allow"]` sends your
+                handler a copy.
+            priority: among your own rules, the highest matching priority wins. The request of an `on_packet_in`
+                handler has the priority 90.
             idle_timeout: seconds without a packet after which the rule expires. For both timeouts, 0 means never.
-            table: by default `Switch.forwarding_table`. The policies use tables 0 to 4.
-                For a pipeline of your own, use tables 15 and up.
+            table: by default, one that belongs to this name alone. For a pipeline of your own, use tables 60 to 245.
             cookie: a number that packet-ins and removals report. It has 48 bits, or 24 in an ephemeral rule.
             purpose: why a stored rule exists, in at most 200 characters. `vantage flow list` and `trace` show it.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
-                once. The rule is not stored: it is lost when the switch reconnects or gets another master. Drop rules
-                are stored anyway.
+                once. The rule is not stored: it is lost when the switch reconnects or gets another master. Rules that
+                only drop, or only send to the controller, are stored anyway.
         """
         rule = self._key(switch, match, priority, table)
         rule["actions"] = actions_json(actions)
@@ -244,8 +277,6 @@ class Client:
                 return  # the table-miss rule already does this
             raise ValueError("the table-miss rule belongs to Vantage. Give a rule for all packets priority 1")
         goto_table = None if goto_table is None else self._table(goto_table)
-        if goto_table is not None and goto_table <= rule["table"]:
-            raise ValueError(f"goto_table must be above this rule's table, {rule['table']}. Number your tables from 15")
         optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout), ("cookie", cookie)
         further = ("gotoTable", goto_table), ("meter", meter), ("purpose", purpose)
         rule.update(each for each in (*optional, *further) if each[1])
@@ -255,8 +286,10 @@ class Client:
             self._store("POST", "flows", rule, wait="ADDED")
 
     def add_flows(self, switch: int | str | Switch, text: str) -> None:
-        """Adds rules as `ovs-ofctl add-flows` does, one from each line. The default table is 0, as it is there."""
-        self._store("POST", f"switches/{self._dpid(switch)}/flows/text", {"text": text}, wait="ADDED")
+        """Adds rules as `ovs-ofctl add-flows` does, one from each line. A line without a table goes into your own."""
+        self._store(
+            "POST", f"switches/{self._dpid(switch)}/flows/text", {"text": text, "table": _OWN_TABLE}, wait="ADDED"
+        )
 
     def remove_flow(
         self,
@@ -328,16 +361,16 @@ class Client:
         return SharedMap(self._replicas, f"apps/{quote(self.name, '')}/maps/{quote(name, '')}/entries")
 
     def _key(self, switch: int | str | Switch, match: Match, priority: int, table: int | str | None) -> Json:
-        dpid = self._dpid(switch)
-        if table is None:
-            if dpid not in self._tables:
-                self._tables[dpid] = self.request("GET", f"switches/{dpid}").get("forwardingTable", 0)
-            table = self._tables[dpid]
-        return {"dpid": dpid, "table": self._table(table), "priority": priority, "match": match_json(match)}
+        number = _OWN_TABLE if table is None else self._table(table)
+        return {"dpid": self._dpid(switch), "table": number, "priority": priority, "match": match_json(match)}
 
-    def _store(self, method: str, path: str, item: Json, **query: str) -> None:
-        for warning in self._replicas.request(method, path, {**item, "owner": self.name}, query).get("warnings", []):
+    def _store(self, method: str, path: str, item: Json, **query: str) -> Json:
+        # An intent has no field for its owner, and takes it from the query.
+        body = item if "owner" in query else {**item, "owner": self.name}
+        response: Json = self._replicas.request(method, path, body, query)
+        for warning in response.get("warnings", []):
             log.warning("%s, in %.200s", warning, item)
+        return response
 
     def _put(self, path: str, definition: Json) -> None:
         """Stores a group or a meter, and waits for the switch's answer."""

@@ -98,8 +98,8 @@ class Handlers(abc.ABC):
     def route(self, method: str, path: str) -> Callable[[OnRequest], OnRequest]:
         """Serves a REST operation at `/api/v1/apps/NAME/api/PATH`, such as `@app.route("PUT", "blocked/{ip}")`.
 
-        The function gets a `Request`, and its result is sent as JSON. A `ValueError` becomes the status 400, and a
-        `KeyError` 404. GET needs a viewer's token, and all other methods an operator's.
+        The function gets a `Request`, and its result is sent as JSON. To choose the status, it returns a `Response`. A
+        `ValueError` becomes 400, and a `KeyError` 404. GET needs a viewer's token, and all other methods an operator's.
         """
 
         def register(handler: OnRequest) -> OnRequest:

@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import Any
 
 import vantage_sdn
-from vantage_sdn.leftovers import Leftovers
 
 NAME, JAR, SCRIPT = sys.argv[1:]
 VERSION = hashlib.sha256(Path(JAR).read_bytes()).hexdigest()
@@ -33,14 +32,9 @@ class InstalledApp(vantage_sdn.App):
         super()._stand_by(replica)
         os.write(1, b"vantage: the app has started\n")
 
-    def _find_leftovers(self, is_takeover: bool) -> Leftovers:
-        """A copy inherits the rules only from a copy with the same version and settings."""
-        # Viewers can read maps, so the entry must not reveal secret settings.
-        run = json.dumps([VERSION, self.settings], sort_keys=True).encode()
-        state, current = self.map("vantage-run"), hmac.digest(TOKEN, run, "sha256").hex()
-        leftovers = super()._find_leftovers(is_takeover and state.get("last") == current)
-        state["last"] = current
-        return leftovers
+    def _run_id(self) -> str:
+        # Viewers can read maps, so the result must not reveal secret settings.
+        return hmac.digest(TOKEN, json.dumps([VERSION, self.settings], sort_keys=True).encode(), "sha256").hex()
 
     def _clear_stored(self) -> None:
         """Leaves the rules to the next version."""

@@ -81,17 +81,13 @@ class Switch:
     connected: bool
     openflow: str
     """`"1.0"`, `"1.3"` or `"1.4"`."""
-    forwarding_table: int
-    """The default table for rules. Packets pass firewall, limits and other policies before it."""
     name: str | None = field(default=None, compare=False)
     """For example `"s1"`."""
 
     @staticmethod
     def from_json(json: Json, present: bool = True) -> Switch:
         connected = present and json["connected"]
-        return Switch(
-            int(json["id"], 16), connected, json.get("openflow", ""), json.get("forwardingTable", 0), json.get("name")
-        )
+        return Switch(int(json["id"], 16), connected, json.get("openflow", ""), json.get("name"))
 
 
 @dataclass(frozen=True)

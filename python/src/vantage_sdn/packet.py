@@ -39,7 +39,7 @@ def packet_out(switch: str, in_port: int | str, actions: Actions, data: Frame) -
 
 
 class Packet:
-    """A packet-in. `output`, `flood`, `drop` and `reply` claim it. Otherwise it goes on to the next app.
+    """A packet-in. `output`, `flood`, `drop` and `reply` decide about it. Otherwise, it continues on its way.
 
     Header fields have the names that they have in matches, and are None if the packet lacks them. `ip_src` and
     `ip_dst` are IPv4 or IPv6 addresses. For anything else, parse the frame with Scapy: `Ether(packet.data)`.
@@ -167,11 +167,11 @@ class Packet:
         self.output("flood")
 
     def drop(self) -> None:
-        """Drops the packet, so that no other app gets it."""
+        """Drops the packet, whatever other apps would do with it."""
         self._settle({"type": "answer", "id": self._json["id"], "actions": []})
 
     def pass_on(self) -> None:
-        """Offers it to the next app now, not only when the handler returns."""
+        """Lets it continue now, not only when the handler returns."""
         self._settle({"type": "answer", "id": self._json["id"]})
 
     def reply(self, frame: Frame) -> None:

@@ -29,6 +29,20 @@ class Request:
         return json.loads(self.body)
 
 
+@dataclasses.dataclass(frozen=True)
+class Response:
+    """What an operation returns to choose its status, as in `Response(201, {"id": 7})`."""
+
+    status: int
+    """From 200 to 599."""
+    body: Any = None
+    """It is sent as JSON. With a status from 400 on, a string becomes the message of an error."""
+
+    def __post_init__(self) -> None:
+        if not 200 <= self.status <= 599:
+            raise OverflowError(f"the status must be from 200 to 599, not {self.status}")
+
+
 class Routes:
     """The operations of one app."""
 
@@ -49,10 +63,13 @@ class Routes:
             return 404, f"not found: {error}"
         except ValueError as error:
             return 400, str(error)
-        body = json.dumps(result, default=lambda it: vars(it) if dataclasses.is_dataclass(it) else list(it))
+        response = result if isinstance(result, Response) else Response(200, result)
+        if response.status >= 400 and isinstance(response.body, str):
+            return response.status, response.body
+        body = json.dumps(response.body, default=lambda it: vars(it) if dataclasses.is_dataclass(it) else list(it))
         if len(body) > _MAX_RESPONSE_BYTES:
             raise OverflowError(f"a response may have {_MAX_RESPONSE_BYTES} bytes, but this one has {len(body)}")
-        return 200, body
+        return response.status, body
 
     def _call(self, request: Json) -> Any:
         wanted = f"{request['method']} {request['path'].strip('/')}"

@@ -6,6 +6,7 @@ with Network("ring,4", "my_app.py") as net:
 
 from __future__ import annotations
 
+import asyncio
 import atexit
 import base64
 import contextlib
@@ -58,6 +59,13 @@ def _call_simulator(command: str, seconds: float = 0, **arguments: Any) -> Any:
     return answer["result"]
 
 
+def _is_idle(app: App) -> bool:
+    """Asks the app on its own thread, which answers only between two handlers."""
+    if not app._background or app._background[1].done():
+        return True
+    return asyncio.run_coroutine_threadsafe(app._is_idle(), app._background[1].get_loop()).result(_TIMEOUT_SECONDS)
+
+
 def load(file: str | Path) -> App:
     """Executes a script with fresh variables, and returns the app on which it calls `run`. The app is not started."""
     found: list[App] = []
@@ -90,6 +98,7 @@ class Network(Client):
         """The URL of the REST API and the web UI."""
         self._start: dict[str, Any] = {"topology": topology, "apps": list(built_in)}
         self._apps = apps
+        self._running: list[App] = []
         self._failures: list[BaseException] = []
         self._closing = contextlib.ExitStack()
 
@@ -117,8 +126,16 @@ class Network(Client):
         loaded._on_failure = self._failures.append
         self._closing.callback(loaded.stop)
         loaded.start()
-        self.until(lambda: self.request("GET", "convergence")["converged"])
+        self._running.append(loaded)
+        self.settle()
         return loaded.stop
+
+    def settle(self) -> None:
+        """Waits until the apps have handled all changes of switches, ports, links and hosts, and the rules follow.
+
+        `ping`, `ping_all`, `reaches` and `send` do this first.
+        """
+        self.until(lambda: all(map(_is_idle, self._running)) and self.request("GET", "convergence")["converged"])
 
     def _check(self) -> None:
         if self._failures:
@@ -127,6 +144,8 @@ class Network(Client):
             raise first
 
     def _do(self, command: str, **arguments: Any) -> Any:
+        if command not in ("received", "link"):
+            self.settle()
         result = _call_simulator(command, **arguments)
         self._check()
         return result

@@ -48,6 +48,11 @@ class Topology:
     def items(self) -> list[Json]:
         return list(self._known.values())
 
+    def knows(self, items: list[Json]) -> bool:
+        """Returns whether the app has been notified of exactly these items."""
+        known, given = ([self._kind.parse(item, True) for item in each] for each in (self.items(), items))
+        return {self._kind.key(item): item for item in known} == {self._kind.key(item): item for item in given}
+
     def replace(self, items: list[Json], again: bool) -> None:
         """Replaces all items, and notifies the app of the differences."""
         keys = {self._kind.key(self._kind.parse(item, True)) for item in items}

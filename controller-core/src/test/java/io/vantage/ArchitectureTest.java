@@ -154,7 +154,7 @@ class ArchitectureTest {
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(allowed)
-                .or(resideInAPackage("io.vantage.concurrent"))
+                .or(resideInAnyPackage("io.vantage.concurrent", "io.vantage.annotation"))
                 .or(not(resideInAPackage("io.vantage.."))));
   }
 }

@@ -36,7 +36,7 @@ public final class BehavioursApp implements App {
     map.put("start", 1).join();
     AppIntents intents = new AppIntents(context);
     DatapathId first = new DatapathId(1);
-    FlowRule rule = FlowRule.on(first).table(5).match(MatchField.IPV6).build();
+    FlowRule rule = FlowRule.on(first).match(MatchField.IPV6).build();
     Map<String, Supplier<Object>> behaviours =
         Map.of(
             "update", () -> map.update("start", old -> old.map(number -> number + 1)).join(),
@@ -86,7 +86,7 @@ public final class BehavioursApp implements App {
     context.serve(
         "POST",
         "try/{name}",
-        request -> '"' + outcomeOf(behaviours.get(request.parameters().get("name"))) + '"');
+        request -> outcomeOf(behaviours.get(request.parameters().get("name"))));
   }
 
   private static String outcomeOf(Supplier<Object> behaviour) {

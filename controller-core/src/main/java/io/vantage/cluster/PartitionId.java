@@ -2,7 +2,10 @@ package io.vantage.cluster;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.annotation.PublicApi;
+
 /** The name of a partition: {@code system}, or {@code p1}, {@code p2} and so on. */
+@PublicApi
 public record PartitionId(String name) implements Comparable<PartitionId> {
   /**
    * The partition for the state of the whole cluster, such as the configuration and the partition

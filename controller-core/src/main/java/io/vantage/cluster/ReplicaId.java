@@ -1,6 +1,9 @@
 package io.vantage.cluster;
 
+import io.vantage.annotation.PublicApi;
+
 /** The name of a controller replica, for example {@code r1}. */
+@PublicApi
 public record ReplicaId(String name) implements Comparable<ReplicaId> {
   public ReplicaId {
     NameRule.check("replica", name);

@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
  */
 public final class Datapath {
   /** The usual number of flow tables. */
-  public static final int TABLES = 20;
+  public static final int TABLES = 254;
 
   /** Receives the output of a datapath, on the event loop of the switch. */
   public interface Outlet {
@@ -107,7 +107,7 @@ public final class Datapath {
   /** Sends the frames that match no rule to the controller, as OpenFlow 1.0 does. */
   public void sendMissesToController() {
     implicitMiss =
-        Optional.of(FlowRule.on(dpid).priority(0).output(PortNumbers.CONTROLLER).build());
+        Optional.of(FlowRule.on(dpid).table(0).priority(0).output(PortNumbers.CONTROLLER).build());
   }
 
   public void observe(Observer newObserver) {
@@ -403,7 +403,7 @@ public final class Datapath {
   /** Removes a rule without a flow-removed message, as a faulty switch might. */
   public Optional<FlowRule> lose(FlowKey key) {
     return table(key.table())
-        .remove(FlowRule.on(dpid).priority(key.priority()).match(key.match()).build())
+        .remove(FlowRule.on(dpid).table(0).priority(key.priority()).match(key.match()).build())
         .map(entry -> entry.rule);
   }
 

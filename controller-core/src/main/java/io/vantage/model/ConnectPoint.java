@@ -1,6 +1,9 @@
 package io.vantage.model;
 
+import io.vantage.annotation.PublicApi;
+
 /** A port of a switch, where a link or host is attached. */
+@PublicApi
 public record ConnectPoint(DatapathId dpid, int port) implements Comparable<ConnectPoint> {
   /** A placeholder for no port. It sorts before all real ports. */
   public static final ConnectPoint NOWHERE = new ConnectPoint(new DatapathId(0), 0);

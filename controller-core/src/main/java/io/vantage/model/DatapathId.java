@@ -1,6 +1,9 @@
 package io.vantage.model;
 
+import io.vantage.annotation.PublicApi;
+
 /** The identity of a switch (OpenFlow 1.3, section 7.3.1): 64 bits, printed as 16 hex digits. */
+@PublicApi
 public record DatapathId(long value) implements Comparable<DatapathId> {
   /**
    * Parses {@code 16}, {@code s16} (Mininet's name), {@code 0x10}, {@code of:0000000000000010},

@@ -1,6 +1,7 @@
 package io.vantage.model;
 
 import com.google.common.collect.Sets;
+import io.vantage.annotation.PublicApi;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * @param sinceMillis the wall-clock time at which it was learned at this location. If it is seen at
  *     several locations, the latest one wins.
  */
+@PublicApi
 public record Host(
     MacAddress mac, int vlan, Set<InetAddress> addresses, ConnectPoint location, long sinceMillis) {
   private static final int MAX_ADDRESSES = 32;

@@ -3,6 +3,7 @@ package io.vantage.model;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.annotation.PublicApi;
 import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
  *
  * @param length the number of significant leading bits, from 0 to 32 or 128
  */
+@PublicApi
 public record IpPrefix(InetAddress address, int length) {
   public IpPrefix {
     int bits = address.getAddress().length * 8;

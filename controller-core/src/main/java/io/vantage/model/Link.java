@@ -1,6 +1,9 @@
 package io.vantage.model;
 
+import io.vantage.annotation.PublicApi;
+
 /** A directed link between two switches, found by discovery. */
+@PublicApi
 public record Link(ConnectPoint from, ConnectPoint to) implements Comparable<Link> {
   public Link reversed() {
     return new Link(to, from);

@@ -3,10 +3,12 @@ package io.vantage.model;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.primitives.Longs;
+import io.vantage.annotation.PublicApi;
 import java.util.Arrays;
 import java.util.HexFormat;
 
 /** An Ethernet address in the low 48 bits of {@code value}. */
+@PublicApi
 public record MacAddress(long value) implements Comparable<MacAddress> {
   public static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);
   public static final MacAddress ZERO = new MacAddress(0);

@@ -1,9 +1,11 @@
 package io.vantage.model;
 
+import io.vantage.annotation.PublicApi;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The protocol versions that Vantage speaks, with their wire numbers. */
+@PublicApi
 public enum OpenFlowVersion {
   OF_1_0(1, "1.0"),
   OF_1_3(4, "1.3"),

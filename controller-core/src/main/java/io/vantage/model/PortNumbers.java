@@ -1,12 +1,14 @@
 package io.vantage.model;
 
 import com.google.common.collect.ImmutableBiMap;
+import io.vantage.annotation.PublicApi;
 import java.util.Locale;
 
 /**
  * Reserved port numbers as in OpenFlow 1.3, section A.2.1. Port numbers are unsigned 32-bit values
  * held in an {@code int}.
  */
+@PublicApi
 public final class PortNumbers {
   /** The highest number of a physical or logical port. */
   public static final int MAX = 0xffffff00;

@@ -1,5 +1,7 @@
 package io.vantage.model;
 
+import io.vantage.annotation.PublicApi;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import java.util.Set;
 
@@ -9,6 +11,7 @@ import java.util.Set;
  * @param tables number of flow tables
  * @param connected whether the leader of its partition has a connection to it
  */
+@PublicApi
 public record SwitchInfo(
     DatapathId id,
     OpenFlowVersion version,
@@ -39,12 +42,25 @@ public record SwitchInfo(
     return hasAllTables() && HARDWARE_WITH_EXTENSIONS.contains(description.hardware());
   }
 
-  /** Returns the number of the flow table for a {@link Stage}. */
+  /** Returns whether each app of a user gets a table of its own. See {@link AppStage}. */
+  public boolean hasAppTables() {
+    return hasOvsExtensions() && tables >= AppStage.TABLES_NEEDED;
+  }
+
+  /**
+   * Returns the number of the flow table for a {@link Stage}.
+   *
+   * @hidden
+   */
   public int table(Stage stage) {
     return hasAllTables() ? stage.ordinal() : 0;
   }
 
-  /** Returns the table that follows a stage, on a switch that {@link #hasAllTables}. */
+  /**
+   * Returns the table that follows a stage, on a switch that {@link #hasAllTables}.
+   *
+   * @hidden
+   */
   public int tableAfter(Stage stage) {
     return table(stage.successor().orElseThrow());
   }

@@ -1,8 +1,10 @@
 package io.vantage.network;
 
 import com.google.common.base.Strings;
+import io.vantage.annotation.PublicApi;
 
 /** Thrown if the state machine rejects a committed command. Nothing was changed. */
+@PublicApi
 public class CommandRejectedException extends RuntimeException {
   /**
    * Creates the exception without a stack trace, because a stack trace is expensive and a busy

@@ -39,10 +39,10 @@ import java.util.TreeSet;
  *
  * @param table the egress table
  * @param ports the ports whose frames pass through it
- * @param denials the other reason for which a rule is changed on its way to the switch
+ * @param composition the other reason for which a rule is changed on its way to the switch
  */
-public record Egress(int table, SortedSet<Integer> ports, Denials denials) {
-  public static final Egress NONE = new Egress(0, ImmutableSortedSet.of(), Denials.NONE);
+public record Egress(int table, SortedSet<Integer> ports, Composition composition) {
+  public static final Egress NONE = new Egress(0, ImmutableSortedSet.of(), Composition.NONE);
 
   /** Matches frames on their way to the egress table. */
   public static final MatchField LEAVING =
@@ -54,7 +54,7 @@ public record Egress(int table, SortedSet<Integer> ports, Denials denials) {
         view.flow(entry(id)).filter(rule -> rule.state() != FlowState.PENDING_REMOVE).isPresent();
     SwitchInfo sw = hasEntryRule ? view.topology().switches().get(id) : null;
     if (sw == null) {
-      return new Egress(0, NONE.ports, Denials.of(view, id));
+      return new Egress(0, NONE.ports, Composition.of(view, id));
     }
     SortedSet<Integer> ports = new TreeSet<>();
     for (GroupEntry entry : view.groups(id)) {
@@ -62,7 +62,7 @@ public record Egress(int table, SortedSet<Integer> ports, Denials denials) {
         ports.add(portOfGroup(entry.group().id()));
       }
     }
-    return new Egress(tableOf(sw), ImmutableSortedSet.copyOf(ports), Denials.of(view, id));
+    return new Egress(tableOf(sw), ImmutableSortedSet.copyOf(ports), Composition.of(view, id));
   }
 
   /**
@@ -75,7 +75,7 @@ public record Egress(int table, SortedSet<Integer> ports, Denials denials) {
       return Optional.of(changed.entry().group().dpid());
     }
     return event instanceof NetworkEvent.FlowChanged changed
-            && (Denials.isDefault(changed.entry().rule())
+            && (Composition.isChangedBy(changed.entry().rule())
                 || (changed.entry().rule().priority() == TableLayout.EGRESS_PRIORITY
                     && changed.entry().rule().table() == 0))
         ? Optional.of(changed.entry().rule().dpid())
@@ -167,10 +167,10 @@ public record Egress(int table, SortedSet<Integer> ports, Denials denials) {
 
   /** Returns a rule in the form in which it is sent to the switch. */
   public FlowRule apply(FlowRule rule) {
-    return denials.apply(
-        ports.isEmpty() || rule.table() == table || sendsCopies(rule)
-            ? rule
-            : rule.toBuilder().actions(apply(rule.actions())).build());
+    FlowRule composed = composition.apply(rule);
+    return ports.isEmpty() || rule.table() == table || sendsCopies(rule)
+        ? composed
+        : composed.toBuilder().actions(apply(composed.actions())).build();
   }
 
   /** Returns a group in the form in which it is sent to the switch. */

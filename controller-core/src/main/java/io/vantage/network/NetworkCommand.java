@@ -358,7 +358,18 @@ public sealed interface NetworkCommand {
   /**
    * Adds the flow rules of an app like {@link AddFlows}, but replaces no rule of another owner. See
    * {@link RuleOwnership}.
+   *
+   * @param apps the names of the users' apps, whose rules must not hide each other
    */
+  record AddAppFlows(DatapathId dpid, List<FlowRule> rules, List<String> apps)
+      implements ForSwitch {
+    public AddAppFlows {
+      rules = List.copyOf(rules);
+      apps = List.copyOf(apps);
+    }
+  }
+
+  /** The predecessor of {@link AddAppFlows}, which older logs may still hold. */
   record AddOwnFlows(DatapathId dpid, List<FlowRule> rules) implements ForSwitch {
     public AddOwnFlows {
       rules = List.copyOf(rules);

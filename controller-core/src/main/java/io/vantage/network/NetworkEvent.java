@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A change of the network's state, published after the local view shows it. */
+@PublicApi
 public sealed interface NetworkEvent {
 
   /** Returns the switches at which this event changes a port, or the link of a port. */
@@ -62,10 +64,16 @@ public sealed interface NetworkEvent {
 
   /**
    * A switch was assigned to a partition, or a partition owns it after a move or an aborted move.
+   *
+   * @hidden
    */
   record SwitchAssigned(DatapathId dpid, PartitionId partition) implements NetworkEvent {}
 
-  /** The move of a switch to another partition has begun, or has been committed or aborted. */
+  /**
+   * The move of a switch to another partition has begun, or has been committed or aborted.
+   *
+   * @hidden
+   */
   record MoveChanged(SwitchMove move) implements NetworkEvent {}
 
   /**
@@ -73,16 +81,29 @@ public sealed interface NetworkEvent {
    *
    * @param move the move with its last phase, {@code COMMITTED} or {@code ABORTED}
    * @param pauseNanos how long commands for the switch had to wait, if known
+   * @hidden
    */
   record MoveEnded(SwitchMove move, long pauseNanos) implements NetworkEvent {}
 
-  /** A configuration value was set, or removed if {@code value} is empty. */
+  /**
+   * A configuration value was set, or removed if {@code value} is empty.
+   *
+   * @hidden
+   */
   record ConfigurationChanged(String key, Optional<String> value) implements NetworkEvent {}
 
-  /** The {@link DrainState} has changed. */
+  /**
+   * The {@link DrainState} has changed.
+   *
+   * @hidden
+   */
   record DrainChanged() implements NetworkEvent {}
 
-  /** An entry of an app's state was put or removed. */
+  /**
+   * An entry of an app's state was put or removed.
+   *
+   * @hidden
+   */
   record StateChanged(Change change, StateEntry entry) implements NetworkEvent {}
 
   /** The partition's state was replaced by a snapshot. Listeners must read the view again. */

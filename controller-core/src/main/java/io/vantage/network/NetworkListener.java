@@ -1,9 +1,11 @@
 package io.vantage.network;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 
 /** A subscriber to changes of the network's state. */
 @FunctionalInterface
+@PublicApi
 public interface NetworkListener {
   /**
    * Handles an event. It is called on the partition's apply thread, in commit order within the

@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowEntry;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
  * The network's state as this replica has applied it, across all partitions. Reads are local and
  * never block. All returned values and collections are immutable snapshots. Thread-safe.
  */
+@PublicApi
 public interface NetworkView {
   /**
    * Returns the switches, ports, links and hosts. It is the same instance until one of them
@@ -57,29 +59,60 @@ public interface NetworkView {
   /**
    * Returns whether a moving switch is between two partitions on this replica: the old partition
    * has released the switch, and the new partition has not activated it yet.
+   *
+   * @hidden
    */
   boolean isReleased(DatapathId dpid);
 
+  /**
+   * Is for Vantage itself.
+   *
+   * @hidden
+   */
   Map<DatapathId, PartitionId> assignments();
 
-  /** Returns the ongoing moves of switches to another partition. */
+  /**
+   * Returns the ongoing moves of switches to another partition.
+   *
+   * @hidden
+   */
   Map<DatapathId, SwitchMove> moves();
 
   /**
    * Returns the offset that is added to the Raft term to form the generation ID in OpenFlow role
    * requests to the switch. The offset is raised if the switch reports a greater ID than the
    * cluster would send, for example after the cluster's data was wiped.
+   *
+   * @hidden
    */
   long generationOffset(DatapathId dpid);
 
+  /**
+   * Is for Vantage itself.
+   *
+   * @hidden
+   */
   Map<String, String> configuration();
 
+  /**
+   * Is for Vantage itself.
+   *
+   * @hidden
+   */
   DrainState drainState();
 
-  /** Returns an entry of an app's state. */
+  /**
+   * Returns an entry of an app's state.
+   *
+   * @hidden
+   */
   Optional<StateEntry> state(StateKey key);
 
-  /** Returns all entries of one collection of an app, by key. */
+  /**
+   * Returns all entries of one collection of an app, by key.
+   *
+   * @hidden
+   */
   SortedMap<String, StateEntry> states(String app, String collection);
 
   /**
@@ -88,7 +121,11 @@ public interface NetworkView {
    */
   PartitionId partitionOf(StateKey key);
 
-  /** Returns the data partitions, in order. Partitions may be added later. */
+  /**
+   * Returns the data partitions, in order. Partitions may be added later.
+   *
+   * @hidden
+   */
   List<PartitionId> dataPartitions();
 
   /** Registers a listener. Closing the returned handle ends the subscription. */
@@ -97,6 +134,8 @@ public interface NetworkView {
   /**
    * Returns this view with another implementation of {@link #subscribe}, for example one that calls
    * listeners on an app's thread.
+   *
+   * @hidden
    */
   NetworkView withSubscriber(Function<NetworkListener, Subscription> subscriber);
 

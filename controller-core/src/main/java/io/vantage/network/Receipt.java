@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 
 /**
@@ -8,6 +9,7 @@ import io.vantage.cluster.PartitionId;
  * @param index the commit index in {@code partition}, for {@link Network#await}
  * @param value the new value if the command changed a counter, and otherwise 0
  */
+@PublicApi
 public record Receipt(PartitionId partition, long index, long value) {
   public Receipt(PartitionId partition, long index) {
     this(partition, index, 0);

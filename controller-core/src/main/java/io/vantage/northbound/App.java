@@ -1,7 +1,6 @@
 package io.vantage.northbound;
 
-import java.util.List;
-import java.util.Optional;
+import io.vantage.annotation.PublicApi;
 
 /**
  * Describes a network application: its name, its default settings, and how to start it. An instance
@@ -20,6 +19,7 @@ import java.util.Optional;
  * stage of {@code thenApply} and its relatives, that throws an exception. Built-in apps get their
  * packets on the event loops of the switches instead.
  */
+@PublicApi
 public interface App {
   /** The version of the app API. The jar of an app declares which version it was built for. */
   int API = 1;
@@ -32,30 +32,6 @@ public interface App {
   /** Returns one sentence that says what the app does, for the web UI. */
   default String description() {
     return "";
-  }
-
-  /**
-   * Returns whether the app handles every packet-in that is offered to it, as a forwarding app
-   * does. Such an app would leave no packets for the apps after it. So if it is built in or remote,
-   * it is offered packets after the other apps. Only one such built-in app can run at a time, and
-   * its rules are removed when it is stopped.
-   */
-  default boolean isFallbackPacketHandler() {
-    return false;
-  }
-
-  /** Returns the built-in apps without which this built-in app cannot work. */
-  default List<String> requires() {
-    return List.of();
-  }
-
-  /**
-   * Returns the default settings that {@link #start} passes to {@link AppContext#configure}, if
-   * any. They allow the settings of a built-in app to be shown and validated while the app is
-   * stopped.
-   */
-  default Optional<Record> defaultSettings() {
-    return Optional.empty();
   }
 
   /**

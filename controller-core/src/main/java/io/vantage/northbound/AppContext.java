@@ -1,17 +1,15 @@
 package io.vantage.northbound;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Host;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.EntryCounters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
-import io.vantage.model.packet.PacketFields;
-import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
@@ -21,25 +19,22 @@ import io.vantage.model.rule.Meter;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
-import io.vantage.path.FloodTree;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Paths;
-import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Gives a running app access to the network and the cluster. All methods are thread-safe and
  * non-blocking.
  */
+@PublicApi
 public interface AppContext {
   /** Returns the name of the app, which is the owner of its rules. */
   String name();
@@ -59,24 +54,11 @@ public interface AppContext {
   /** Returns shortest paths over the current topology. */
   Paths paths();
 
-  /** Returns the tree along which all apps flood frames. */
-  FloodTree floodTree();
-
-  /** Returns what this app has stored for the switches. */
-  default OwnRules rules() {
-    return new OwnRules(this);
-  }
-
   /**
-   * Registers a handler for the packet-ins of the switches that this replica leads. It also
-   * {@linkplain #requestUnmatchedPackets requests} the packets that no rule forwards. Installed
-   * apps get a packet first, ordered by name. Then built-in apps get it, in the order of their
-   * start.
+   * Registers a handler for the packets that no rule forwards, and for those that the app's rules
+   * send to the controller. It gets the packets of the switches that this replica leads.
    */
-  default void onPacketIn(PacketHandler handler) {
-    requestUnmatchedPackets(dpid -> true);
-    onPacketIn(PacketKind.ORDINARY, handler);
-  }
+  void onPacketIn(PacketHandler handler);
 
   /**
    * Registers a handler for one kind of packet-in, for example for packets whose time to live has
@@ -87,7 +69,8 @@ public interface AppContext {
   /**
    * Asks for the packets that meet a match, even if a built-in app has rules that would forward
    * them. The handler gets each packet once, at the port where it enters the network. If no handler
-   * claims the packet, it continues on its way. For example:
+   * claims the packet, it continues on its way. The request has the priority 90 among the app's own
+   * rules, so the app can take over a flow with a rule of the default priority. For example:
    *
    * <pre>{@code
    * context.onPacketIn(Match.of(MatchField.IPV4, MatchField.ICMP), (packet, from) -> {
@@ -96,32 +79,7 @@ public interface AppContext {
    * });
    * }</pre>
    */
-  default void onPacketIn(Match match, PacketHandler handler) {
-    var unused = requestPackets(match, dpid -> true);
-    onPacketIn(
-        PacketKind.ORDINARY,
-        (packet, from) ->
-            paths().isEntry(packet.receivedAt())
-                && new PacketFields(packet).meets(match)
-                && handler.handle(packet, from));
-  }
-
-  /**
-   * Makes some switches send the packets that meet a match to the handlers of {@link
-   * #onPacketIn(PacketHandler)}, from the port where they enter the network. The request takes
-   * effect a moment later, and ends when it is closed or the app stops.
-   *
-   * <p>The policies come first, and so do rules above {@link
-   * io.vantage.model.layout.TableLayout#REQUEST_PRIORITY}. So an app can take over a flow with a
-   * rule of the default priority. Requested packets are lost while no replica runs.
-   */
-  NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> switches);
-
-  /**
-   * Requests the frames for unknown hosts until the app stops. The switches would otherwise flood
-   * them, and they still do if no handler claims them.
-   */
-  void requestUnmatchedPackets(Predicate<DatapathId> switches);
+  void onPacketIn(Match match, PacketHandler handler);
 
   /**
    * Registers a listener that runs on the app's thread when this replica becomes a switch's master.
@@ -129,16 +87,10 @@ public interface AppContext {
   void onMastered(Consumer<DatapathId> listener);
 
   /**
-   * Registers a listener that runs on the app's thread when the system partition has a new leader,
-   * so that {@link #leadsCluster} may have changed.
-   */
-  void onClusterLeader(Runnable listener);
-
-  /**
    * Registers a listener for the rules that expire or are deleted on the switches that this replica
    * leads, with their final counters. It gets the stored rules of all owners, and the ephemeral
-   * rules of apps that have such a listener. An ephemeral rule has neither an owner nor actions. A
-   * report can be lost when the switch gets a new master.
+   * rules of apps that have such a listener. An ephemeral rule has no actions. A report can be lost
+   * when the switch gets a new master.
    */
   void onFlowRemoved(Consumer<FlowRemoved> listener);
 
@@ -147,14 +99,6 @@ public interface AppContext {
    * and packet-outs. It is called on the replica that leads the switch.
    */
   void onError(Consumer<Refusal> listener);
-
-  /**
-   * Registers an interceptor for the packet-ins and packet-outs of all apps on this replica.
-   *
-   * @throws IllegalStateException if the app is not built in, because a slow interceptor would
-   *     delay all apps
-   */
-  void intercept(PacketInterceptor interceptor);
 
   /**
    * Registers the app's settings, which are the same on all replicas and can be changed while the
@@ -171,24 +115,6 @@ public interface AppContext {
 
   /** Registers a listener for changes of the network's state on this replica. */
   void onEvent(NetworkListener listener);
-
-  /**
-   * Returns whether hosts may be attached to the port: it is up, and has no link, not even a failed
-   * one. Always false for switches that this replica does not lead.
-   */
-  boolean isEdge(ConnectPoint port);
-
-  /**
-   * Returns whether link discovery has decided what is attached to a port, which takes a second.
-   * Always false for switches that this replica does not lead.
-   */
-  boolean isSettled(ConnectPoint port);
-
-  /**
-   * Registers a listener for the ports that have {@linkplain #isSettled settled}. It runs on the
-   * event loop of the switch, and must not block.
-   */
-  void onSettled(Consumer<ConnectPoint> listener);
 
   /**
    * Returns whether this replica leads the switch's partition. Only the leader should act on a
@@ -212,25 +138,6 @@ public interface AppContext {
    */
   boolean leadsCluster();
 
-  /**
-   * Returns whether this replica leads a switch and is its master. The result is also false in the
-   * three cases of {@link #leadsCluster}.
-   */
-  boolean isMasterOf(DatapathId dpid);
-
-  /**
-   * Returns whether this replica has applied everything that was committed before its start. Until
-   * then, the events that listeners receive describe earlier changes.
-   */
-  boolean hasCaughtUp();
-
-  /**
-   * Registers a test of whether the app has yet to adapt its rules to a change. While it is true,
-   * the network has not converged, so Mininet's prompt waits, for example. The test runs on the
-   * app's thread. A {@link RuleReconciler} reports its own work.
-   */
-  void reportPendingWork(BooleanSupplier hasPendingWork);
-
   /** Returns the connected switch, if this replica leads it. */
   Optional<Switch> switchOf(DatapathId dpid);
 
@@ -253,11 +160,10 @@ public interface AppContext {
   CompletableFuture<Counters<EntryCounters>> meterCounters(DatapathId dpid);
 
   /**
-   * Adds flow rules to any switches. They get this app as their owner, and never replace a rule of
-   * another one (see {@link io.vantage.network.RuleOwnership}). The future completes when all rules
-   * are committed, and {@link #network} shows them. There is one commit and one receipt per switch,
-   * or several for a switch with many rules. A failure is logged, and some of the rules may have
-   * been added anyway.
+   * Adds flow rules to any switches. They get this app as their owner, and go into its own table
+   * unless they name another one. The future completes when all rules are committed, and {@link
+   * #network} shows them. There is one commit and one receipt per switch, or several for a switch
+   * with many rules. A failure is logged, and some of the rules may have been added anyway.
    */
   CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules);
 
@@ -283,17 +189,11 @@ public interface AppContext {
   CompletableFuture<Receipt> removeMeter(DatapathId dpid, int id);
 
   /**
-   * Waits until the switches have answered the latest changes of some rules, groups and meters.
-   * Call it when the future of the change has completed, for example that of {@link #addFlows}.
-   *
-   * @return the entries that the switches have refused. After the timeout, the future fails with a
-   *     {@link java.util.concurrent.TimeoutException}
-   */
-  CompletableFuture<List<DesiredEntry>> whenAnswered(DesiredRules entries, Duration timeout);
-
-  /**
    * Waits until rules are on their switches, even if they have not been requested yet, or until one
-   * is refused. The future behaves like that of {@link #whenAnswered}.
+   * is refused. Call it when the future of {@link #addFlows} has completed.
+   *
+   * @return the rules that the switches have refused. After the timeout, the future fails with a
+   *     {@link java.util.concurrent.TimeoutException}
    */
   CompletableFuture<List<DesiredEntry>> whenInstalled(Collection<FlowKey> keys, Duration timeout);
 
@@ -303,29 +203,10 @@ public interface AppContext {
    * @param write converts a value to text
    * @param read converts such text back to the value
    */
-  default <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read) {
-    return mapOf(name(), name, write, read);
-  }
-
-  /** Returns a map of another app, which takes its orders that way. */
-  <V> AppMap<V> mapOf(String app, String name, Function<V, String> write, Function<String, V> read);
-
-  /**
-   * Takes one step towards making these the facts of this app. A {@link FactPublisher} takes all
-   * steps.
-   *
-   * @return whether the step has changed anything. The future behaves like that of {@link
-   *     #addFlows}
-   */
-  CompletableFuture<Boolean> publish(Collection<? extends Record> facts);
+  <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read);
 
   /** Returns a counter that all instances of this app share. */
-  default AppCounter counter(String name) {
-    return counterOf(name(), name);
-  }
-
-  /** Returns a counter of another app. */
-  AppCounter counterOf(String app, String name);
+  AppCounter counter(String name);
 
   /**
    * Returns the metrics of all links, with loads that are at most two seconds old. After a pause of
@@ -339,45 +220,17 @@ public interface AppContext {
    *
    * @param path for example {@code blocked/{ip}}, whose last part becomes a parameter of the
    *     request
-   * @param handler returns JSON. An {@link IllegalArgumentException} becomes the status 400, and a
-   *     {@link java.util.NoSuchElementException} 404
+   * @param handler returns an object that is sent as JSON, such as a record, a list or a map. To
+   *     choose the status, it returns an {@link AppResponse}. An {@link IllegalArgumentException}
+   *     becomes the status 400, and a {@link java.util.NoSuchElementException} 404
    */
-  void serve(String method, String path, Function<AppRequest, String> handler);
-
-  /**
-   * Records where a host is attached. Repeating what is already known is cheap. The call is ignored
-   * while the host's port exceeds its rate limit for host updates.
-   */
-  void learn(Host host);
-
-  /**
-   * Probes whether a host is still at its location and has this address, and records the address if
-   * so. Call this before answering on behalf of a host, because its entry may be out of date.
-   *
-   * @return whether the host has answered within about 100 ms. The future never fails
-   */
-  CompletableFuture<Boolean> confirm(Host host, InetAddress address);
-
-  /**
-   * Raises the alarm "blocked" at a port whose frames the app drops. It ends a minute after the
-   * last call. The message should say what to do.
-   */
-  void reportBlocked(ConnectPoint port, String message);
-
-  /** Removes a host from the network's state, unless it has since been seen elsewhere. */
-  void forget(Host host);
+  void serve(String method, String path, Function<AppRequest, ?> handler);
 
   /**
    * Sends a frame out of a port anywhere in the network, through the leader of its switch. The
    * frame passes no flow table of that switch.
    */
   void send(ConnectPoint port, byte[] frame);
-
-  /**
-   * Delivers a packet-in again, to the apps on the replica that is the master of its switch now.
-   * Call it for a packet that the app has kept while the master changed.
-   */
-  void redeliver(PacketIn packet);
 
   /**
    * Sends a frame that the app has created, such as an ARP probe, directly out of edge ports. It

@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import io.vantage.annotation.PublicApi;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -14,8 +15,9 @@ import java.util.function.UnaryOperator;
  * entries and 16 million characters. A key may have 256 characters, and a value about 48,000 bytes.
  *
  * <p>All methods are thread-safe and non-blocking. Changes can fail like {@link
- * AppContext#addFlows}. A key that is too long causes an {@link IllegalArgumentException}.
+ * InternalContext#addFlows}. A key that is too long causes an {@link IllegalArgumentException}.
  */
+@PublicApi
 public interface AppMap<V> {
   /**
    * A value with its version.

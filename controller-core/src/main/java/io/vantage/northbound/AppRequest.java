@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import io.vantage.annotation.PublicApi;
 import java.util.Map;
 
 /**
@@ -9,11 +10,13 @@ import java.util.Map;
  * @param parameters those of the query, and the parts of the path that the operation has in braces
  * @param body the text that the client has sent, which may be empty
  */
+@PublicApi
 public record AppRequest(String method, String path, Map<String, String> parameters, String body) {
   /**
-   * The answer to a request.
+   * The answer to a request, as it travels between processes.
    *
-   * @param body JSON for the status 200, and otherwise the message of the error
+   * @param body JSON, or the message of an error
+   * @hidden
    */
   public record Response(int status, String body) {}
 }

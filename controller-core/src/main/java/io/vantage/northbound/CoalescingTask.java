@@ -17,16 +17,16 @@ public final class CoalescingTask {
   private static final long BURST_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Supplier<Duration> delay;
   private final Runnable task;
   private final AtomicBoolean requested = new AtomicBoolean();
 
-  public CoalescingTask(AppContext context, Duration delay, Runnable task) {
+  public CoalescingTask(InternalContext context, Duration delay, Runnable task) {
     this(context, () -> delay, task);
   }
 
-  public CoalescingTask(AppContext context, Supplier<Duration> delay, Runnable task) {
+  public CoalescingTask(InternalContext context, Supplier<Duration> delay, Runnable task) {
     this.context = context;
     this.delay = delay;
     this.task = task;
@@ -38,7 +38,7 @@ public final class CoalescingTask {
    * slowed down. In a large network, each run waits a little, so that it serves all events of one
    * change.
    */
-  public static CoalescingTask paced(AppContext context, Duration minDelay, Runnable task) {
+  public static CoalescingTask paced(InternalContext context, Duration minDelay, Runnable task) {
 
     AtomicLong restedAtNanos = new AtomicLong(context.nanoTime());
     return new CoalescingTask(

@@ -1,6 +1,7 @@
 package io.vantage.northbound;
 
 import com.google.common.collect.FluentIterable;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * A set of flow rules, meters and groups. It describes either what an app needs on the switches, or
  * what the app has already requested in the replicated state.
  */
+@PublicApi
 public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group> groups) {
   public static final DesiredRules NOTHING = new DesiredRules(List.of(), List.of(), List.of());
 

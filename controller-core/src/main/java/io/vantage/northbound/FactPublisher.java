@@ -21,7 +21,7 @@ public final class FactPublisher implements Recomputation {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(10);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final CoalescingTask task;
   private final AtomicBoolean isOutdated = new AtomicBoolean();
   private volatile Optional<Supplier<Stream<? extends Record>>> desired = Optional.empty();
@@ -32,7 +32,7 @@ public final class FactPublisher implements Recomputation {
    *
    * @param inputs what the facts depend on
    */
-  public FactPublisher(AppContext context, Input... inputs) {
+  public FactPublisher(InternalContext context, Input... inputs) {
     this.context = context;
     this.task = CoalescingTask.paced(context, Duration.ZERO, this::publish);
     context.every(CHECK_INTERVAL, this::publish);

@@ -19,7 +19,7 @@ public final class Facts<F extends Record> implements Input {
   private volatile Supplier<Boolean> isIncomplete;
 
   /** Starts to follow the facts, until the app stops. */
-  public Facts(AppContext context, Class<F> type) {
+  public Facts(InternalContext context, Class<F> type) {
     this.view = context.network();
     this.type = type;
     context.onEvent(
@@ -46,7 +46,7 @@ public final class Facts<F extends Record> implements Input {
   }
 
   @Override
-  public void watch(AppContext context, Recomputation rules) {
+  public void watch(InternalContext context, Recomputation rules) {
     affecting((fact, all) -> all.request()).watch(context, rules);
   }
 

@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.HostKey;
@@ -11,6 +12,7 @@ import java.util.function.Predicate;
  * affect, as in OVN's incremental processing engine. See {@link RuleReconciler#dependsOn}.
  */
 @FunctionalInterface
+@PublicApi
 public interface Input {
   /** All switches, ports, links and hosts. A change affects all rules. */
   Input TOPOLOGY = events(CoalescingTask::isTopologyChange);
@@ -51,8 +53,12 @@ public interface Input {
                 }
               });
 
-  /** Starts to report the changes of this input, until the app stops. */
-  void watch(AppContext context, Recomputation rules);
+  /**
+   * Starts to report the changes of this input, until the app stops.
+   *
+   * @hidden
+   */
+  void watch(InternalContext context, Recomputation rules);
 
   /** Returns an input whose events affect all rules. */
   static Input events(Predicate<NetworkEvent> isRelevant) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Reads the rules that one app has stored. An app learns about others from their {@link Facts}, and
  * not from their rules. Thread-safe.
  */
-public record OwnRules(AppContext context) {
+public record OwnRules(InternalContext context) {
   /** Returns the app's rule with this key, unless it is being removed. */
   public Optional<FlowEntry> get(FlowKey key) {
     return context

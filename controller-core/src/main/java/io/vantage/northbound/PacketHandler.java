@@ -1,9 +1,11 @@
 package io.vantage.northbound;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.packet.PacketIn;
 
 /** Handles the packets that switches send to the controller. */
 @FunctionalInterface
+@PublicApi
 public interface PacketHandler {
   /**
    * Handles a packet without blocking. The packets of one switch arrive in order.

@@ -1,9 +1,11 @@
 package io.vantage.northbound;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketIn;
 
 /** The kinds of packet-ins. An app gets only the kinds for which it has registered a handler. */
+@PublicApi
 public enum PacketKind {
   /** A packet that no rule has matched, or that a rule has sent to the controller. */
   ORDINARY,
@@ -26,7 +28,7 @@ public enum PacketKind {
   public static final long COPY_COOKIE = 0x636f_7079L;
 
   /**
-   * The cookie of the rules for {@link AppContext#requestPackets}, whose packets are {@link
+   * The cookie of the rules that capture the packets which apps have asked for. They are {@link
    * #ORDINARY}.
    */
   public static final long REQUEST_COOKIE = 0x7265_7175L;

@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowState;
 
@@ -11,4 +12,5 @@ import io.vantage.model.rule.FlowState;
  * @param isStored whether it is a stored rule, group or meter, which is now {@link
  *     FlowState#FAILED}. Otherwise it is a packet-out or an ephemeral rule.
  */
+@PublicApi
 public record Refusal(DatapathId dpid, String request, String error, boolean isStored) {}

@@ -64,7 +64,7 @@ public record RuleChanges(DesiredRules missing, DesiredRules stale) {
    * Applies the changes. Meters and groups are added before the rules that use them, and new rules
    * are added before old ones are deleted.
    */
-  public CompletableFuture<Void> apply(AppContext context) {
+  public CompletableFuture<Void> apply(InternalContext context) {
     return all(
             missing.meters().stream().map(context::putMeter),
             missing.groups().stream().map(context::putGroup))

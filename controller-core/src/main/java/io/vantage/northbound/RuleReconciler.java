@@ -2,6 +2,7 @@ package io.vantage.northbound;
 
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.DesiredEntry;
@@ -50,6 +51,7 @@ import java.util.stream.Stream;
  * one change. A periodic audit computes everything again, in case an input is missing. The function
  * is called on the app's thread. All methods are thread-safe.
  */
+@PublicApi
 public final class RuleReconciler implements Recomputation {
   private static final Duration DEBOUNCE_DELAY = Duration.ofMillis(100);
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
@@ -62,7 +64,7 @@ public final class RuleReconciler implements Recomputation {
   private static final Duration MIN_AUDIT_INTERVAL = Duration.ofSeconds(5);
   private static final Duration MAX_AUDIT_INTERVAL = Duration.ofMinutes(1);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final boolean isOnLeader;
   private final UpgradeGracePeriod gracePeriod;
   private final CoalescingTask reconcileTask;
@@ -119,21 +121,22 @@ public final class RuleReconciler implements Recomputation {
    * rules stay as they are until {@link #setDesired} is called.
    */
   public static RuleReconciler onLeader(AppContext context) {
-    return new RuleReconciler(context, /* isOnLeader= */ true);
+    return new RuleReconciler(InternalContext.of(context), /* isOnLeader= */ true);
   }
 
   /**
    * Returns a reconciler that works on the master of each switch. It reacts without delay, and
    * leaves the rules of a disconnected switch alone, so it suits forwarding.
    */
-  public static RuleReconciler onMasters(AppContext context) {
+  public static RuleReconciler onMasters(AppContext app) {
+    InternalContext context = InternalContext.of(app);
     RuleReconciler reconciler = new RuleReconciler(context, /* isOnLeader= */ false);
     context.onSettled(port -> reconciler.report(new Wait.Discovery(port.dpid())));
     context.onMastered(reconciler::request);
     return reconciler;
   }
 
-  private RuleReconciler(AppContext context, boolean isOnLeader) {
+  private RuleReconciler(InternalContext context, boolean isOnLeader) {
     this.context = context;
     this.isOnLeader = isOnLeader;
     this.gracePeriod = new UpgradeGracePeriod(context);
@@ -197,13 +200,21 @@ public final class RuleReconciler implements Recomputation {
     goal = Optional.of(new Goal(outdated -> steps, /* hasRulesForHosts= */ false, reached));
   }
 
-  /** Sets the function that computes the desired rules in steps. */
+  /**
+   * Sets the function that computes the desired rules in steps.
+   *
+   * @hidden
+   */
   public void setPlanner(Planner planner) {
     goal = Optional.of(new Goal(planner, /* hasRulesForHosts= */ true, () -> {}));
     request();
   }
 
-  /** Calls the {@link Planner} soon, so that it can find out which rules are outdated. */
+  /**
+   * Calls the {@link Planner} soon, so that it can find out which rules are outdated.
+   *
+   * @hidden
+   */
   public void replan() {
     reconcileTask.request();
   }
@@ -227,7 +238,7 @@ public final class RuleReconciler implements Recomputation {
   public void removeIf(Predicate<FlowRule> isOutdated) {
     setDesired(
         (sw, topology) -> {
-          DesiredRules stored = SwitchRules.asRequested(context.rules().on(sw.id()));
+          DesiredRules stored = context.rules().on(sw.id());
           return new DesiredRules(
               stored.rules().stream().filter(isOutdated.negate()).toList(),
               stored.meters(),

@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.packet.PacketIn;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** A connected switch on the replica that leads it. Messages are sent in the order of the calls. */
+@PublicApi
 public interface Switch {
   DatapathId id();
 

@@ -1,11 +1,9 @@
 package io.vantage.northbound;
 
-import com.google.common.collect.Lists;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.network.RuleOwnership;
 import io.vantage.network.topology.HostKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +57,7 @@ final class SwitchRules {
   }
 
   /** Computes the outdated rules, and returns how the replicated state differs from them. */
-  RuleChanges update(AppContext context, SwitchInfo sw, RuleSteps steps) {
+  RuleChanges update(InternalContext context, SwitchInfo sw, RuleSteps steps) {
     boolean isComplete = isOutdated;
     DesiredRules stored = DesiredRules.NOTHING;
     DesiredRules common = DesiredRules.NOTHING;
@@ -67,7 +65,7 @@ final class SwitchRules {
       outdatedHosts.addAll(steps.hostsOn(sw));
       keysByHost.clear();
       waitsByHost.clear();
-      stored = asRequested(context.rules().on(sw.id()));
+      stored = context.rules().on(sw.id());
       Step<DesiredRules> step = steps.forSwitch(sw);
       common = step.value();
       waitsOfSwitch = step.waits();
@@ -88,22 +86,13 @@ final class SwitchRules {
         affected.addAll(Objects.requireNonNullElse(before, List.of()));
       }
     }
-    String owner = context.name();
-    rules.replaceAll(
-        rule -> rule.owner().equals(owner) ? rule : rule.toBuilder().owner(owner).build());
+    rules.replaceAll(context::asStored);
     return RuleChanges.between(
         isComplete ? stored : requested(context, affected),
         new DesiredRules(rules, common.meters(), common.groups()));
   }
 
-  static DesiredRules asRequested(DesiredRules stored) {
-    return new DesiredRules(
-        Lists.transform(stored.rules(), RuleOwnership::asRequested),
-        stored.meters(),
-        stored.groups());
-  }
-
-  private static DesiredRules requested(AppContext context, Set<FlowKey> keys) {
+  private static DesiredRules requested(InternalContext context, Set<FlowKey> keys) {
     return DesiredRules.of(
         keys.stream()
             .flatMap(key -> context.rules().get(key).stream())

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 final class UpgradeGracePeriod {
   private static final Duration LENGTH = Duration.ofSeconds(10);
 
-  private final AppContext context;
+  private final InternalContext context;
   private OptionalLong endNanos = OptionalLong.empty();
 
-  UpgradeGracePeriod(AppContext context) {
+  UpgradeGracePeriod(InternalContext context) {
     this.context = context;
   }
 

@@ -18,6 +18,6 @@ public sealed interface Wait {
   /** Link discovery decides what is attached to a port of a switch. */
   record Discovery(DatapathId dpid) implements Wait {}
 
-  /** The clock of {@link AppContext#nanoTime} reaches a time. */
+  /** The clock of {@link InternalContext#nanoTime} reaches a time. */
   record Deadline(long nanos) implements Wait {}
 }

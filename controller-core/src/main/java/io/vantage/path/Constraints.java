@@ -1,6 +1,7 @@
 package io.vantage.path;
 
 import com.google.common.collect.ImmutableSortedSet;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param maxLatency the upper bound on the sum of its links' latencies
  * @param metric chooses among the paths that meet the constraints
  */
+@PublicApi
 public record Constraints(
     Set<DatapathId> avoidSwitches,
     Set<Link> avoidLinks,

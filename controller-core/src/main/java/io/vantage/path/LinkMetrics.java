@@ -1,6 +1,7 @@
 package io.vantage.path;
 
 import com.google.common.primitives.Longs;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * Gives the latency, capacity, load and weight of links. An instance reads each measurement once,
  * so create a new one to see later changes. Thread-safe.
  */
+@PublicApi
 public final class LinkMetrics {
   public static final long MAX_WEIGHT = 1_000_000;
 
@@ -101,7 +103,8 @@ public final class LinkMetrics {
 
   /**
    * Returns the traffic in the link's direction. Unless these metrics come from {@code
-   * AppContext.linkMetrics}, it is accurate to 1 Mbit/s or a quarter, and up to twelve seconds old.
+   * InternalContext.linkMetrics}, it is accurate to 1 Mbit/s or a quarter, and up to twelve seconds
+   * old.
    */
   public long loadKbps(Link link) {
     return currentLoads.getOrDefault(

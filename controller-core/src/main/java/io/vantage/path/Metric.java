@@ -1,9 +1,12 @@
 package io.vantage.path;
 
+import io.vantage.annotation.PublicApi;
+
 /**
  * What makes a path the best one. Each link has a cost, and the best path has the lowest sum of
  * costs.
  */
+@PublicApi
 public enum Metric {
   /** Each link costs the same. */
   HOPS,

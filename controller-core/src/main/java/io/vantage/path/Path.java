@@ -1,6 +1,7 @@
 package io.vantage.path;
 
 import com.google.common.collect.Lists;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.List;
  *
  * @param links the links in order. The list is empty if both endpoints are on one switch.
  */
+@PublicApi
 public record Path(ConnectPoint from, ConnectPoint to, List<Link> links) {
   public Path {
     links = List.copyOf(links);

@@ -1,6 +1,7 @@
 package io.vantage.path;
 
 import com.google.common.base.Suppliers;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.topology.Topology;
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
  * broken by the smallest ports, so that every replica finds the same path. They are computed on
  * first use, and cached until a switch or link changes. Thread-safe.
  */
+@PublicApi
 public final class Paths {
   private final Supplier<Topology> topology;
   private volatile Routes newest;

@@ -15,6 +15,7 @@ import io.vantage.model.Host;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
@@ -171,6 +172,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     this.loads = new LinkLoads(cluster, view, switches, timer, nanoTime);
     this.apps =
         new Apps(
+            network,
             switches,
             router,
             time,
@@ -203,8 +205,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    * Starts the apps, which get each packet in the given order. An app that fails to start is left
    * out. Call this once, before switches connect.
    */
-  public void start(List<App> inOrder) {
-    apps.requests.start();
+  public void start(List<? extends App> inOrder) {
+    apps.start();
     for (App app : inOrder) {
       try {
         apps.start(app, Apps.Isolation.NONE);
@@ -442,6 +444,10 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    * Passes a packet that the {@link SenderFilter} has admitted to the interceptors and the apps.
    */
   private void offer(PacketIn received, SwitchHandle from) {
+    if (received.table() == AppStage.VERDICT.number()) {
+      apps.approve(received);
+      return;
+    }
     PacketIn packet = from.version() == OpenFlowVersion.OF_1_0 ? withCookie(received) : received;
     reusedPorts.inspect(packet, from);
     PacketKind kind = PacketKind.of(packet);

@@ -1,7 +1,9 @@
 package io.vantage.southbound;
 
+import com.google.common.hash.Hashing;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.southbound.SwitchMessage.DeleteByCookie;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Converts between the cookie that a rule's owner chose and the cookie on the switch. On the
@@ -16,7 +18,28 @@ public final class Cookies {
   private static final long REPLICATED = 0x5641L << 48;
   private static final long EPHEMERAL = 0x5645L << 48;
 
+  /**
+   * The highest cookie of an ephemeral rule of a user's app. The bits above it identify the app.
+   */
+  public static final long MAX_OF_APP = 0xff_ffff;
+
   private Cookies() {}
+
+  /** Returns the cookie for an ephemeral rule of a user's app. */
+  public static long ofApp(String app, long cookie) {
+    int hash = Hashing.murmur3_32_fixed().hashString(app, StandardCharsets.UTF_8).asInt();
+    return 1L << 47 | (long) (hash >>> 9) << 24 | (cookie & MAX_OF_APP);
+  }
+
+  /** Returns whether {@link #ofApp} may have built a cookie. */
+  public static boolean isOfAnApp(long cookie) {
+    return cookie >>> 47 == 1;
+  }
+
+  /** Returns whether a cookie belongs to an ephemeral rule of this app. */
+  public static boolean isOf(String app, long cookie) {
+    return isOfAnApp(cookie) && ofApp(app, cookie) == cookie;
+  }
 
   /** Returns a replicated rule with the cookie that it has on the switch. */
   public static FlowRule replicated(FlowRule rule) {

@@ -60,7 +60,7 @@ class DatapathTest {
   }
 
   private static FlowRule.Builder rule(int priority) {
-    return FlowRule.on(DPID).priority(priority).cookie(priority);
+    return FlowRule.on(DPID).table(0).priority(priority).cookie(priority);
   }
 
   private void add(FlowRule.Builder... rules) {

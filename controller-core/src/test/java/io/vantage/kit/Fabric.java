@@ -27,6 +27,7 @@ import io.vantage.network.TestNetwork;
 import io.vantage.network.store.ReplicatedNetwork;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppRequest;
+import io.vantage.northbound.AppResponse;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.apps.Apps;
@@ -45,6 +46,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -207,20 +209,29 @@ public final class Fabric implements AutoCloseable {
    * Sends a REST request to the instance of an app on the leader, and lets time pass until it has
    * answered.
    */
-  public AppRequest.Response request(App app, String method, String path, String body) {
-    CompletableFuture<AppRequest.Response> response =
+  public AppResponse request(App app, String method, String path, String body) {
+    CompletableFuture<AppResponse> response =
         replicas
             .master()
             .apps()
-            .serve(app.name(), new AppRequest(method, path, Map.of(), body))
+            .serve(app.name(), new AppRequest(method, path, Map.of(), body), Function.identity())
             .orElseThrow();
     until("the response", response::isDone);
     return response.join();
   }
 
-  /** Stops an app, as {@code vantage app stop} does: its rules stay. */
+  /** Starts or replaces the app of a user, as {@code vantage app install} does. */
+  public void install(App app) {
+    replicas.install(app);
+  }
+
+  /**
+   * Stops an app, as {@code vantage app stop} does. Only a built-in app leaves its rules behind.
+   */
   public void stop(App app) {
-    replicas.stop(app.name());
+    if (replicas.stop(app.name())) {
+      Apps.removalOfRules(network.view(), app.name()).forEach(network::apply);
+    }
   }
 
   /**

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +23,8 @@ class FabricClusterTest {
   private final FakeHost host = fabric.linear(1).get(0);
 
   /** Counts packets in its own memory and in a shared map. */
-  private final class Counting implements App {
-    private AppContext context;
+  private final class Counting implements InternalApp {
+    private InternalContext context;
     private AppMap<Integer> shared;
     private int own;
 
@@ -34,7 +34,7 @@ class FabricClusterTest {
     }
 
     @Override
-    public void start(AppContext given) {
+    public void start(InternalContext given) {
       apps.add(this);
       context = given;
       shared = given.map("packets", String::valueOf, Integer::valueOf);
@@ -76,7 +76,7 @@ class FabricClusterTest {
 
   @Test
   void shouldKeepCommittedRulesAndLoseEphemeralOnes() {
-    FlowRule.Builder rule = FlowRule.on(SWITCH).match(Field.IN_PORT.is(1)).output(2);
+    FlowRule.Builder rule = FlowRule.on(SWITCH).table(0).match(Field.IN_PORT.is(1)).output(2);
     apps.get(2).context.addFlows(List.of(rule.priority(1).build()));
     apps.get(0).context.switchOf(SWITCH).orElseThrow().installEphemeral(rule.priority(2).build());
     fabric.rest();

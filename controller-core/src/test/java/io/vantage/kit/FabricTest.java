@@ -16,8 +16,8 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.MatchField;
-import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -34,9 +34,9 @@ class FabricTest {
   private final Fabric fabric = new Fabric(app);
 
   /** Remembers what it is offered. */
-  private static final class Listener implements App {
+  private static final class Listener implements InternalApp {
     private final List<PacketIn> packets = new ArrayList<>();
-    private AppContext context;
+    private InternalContext context;
 
     @Override
     public String name() {
@@ -44,7 +44,7 @@ class FabricTest {
     }
 
     @Override
-    public void start(AppContext given) {
+    public void start(InternalContext given) {
       context = given;
       context.onPacketIn((packet, from) -> packets.add(packet));
     }
@@ -58,7 +58,12 @@ class FabricTest {
   private void install(Action... actions) {
     app.context.addFlows(
         List.of(
-            FlowRule.on(SWITCH).match(MatchField.IPV4).cookie(COOKIE).actions(actions).build()));
+            FlowRule.on(SWITCH)
+                .table(0)
+                .match(MatchField.IPV4)
+                .cookie(COOKIE)
+                .actions(actions)
+                .build()));
     fabric.rest();
   }
 

@@ -24,6 +24,8 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.Composition;
+import io.vantage.network.Egress;
 import io.vantage.network.TestNetwork;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
@@ -130,7 +132,8 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
   }
 
   private boolean isListed(FlowRule rule) {
-    return !rule.equals(baseRules.get(rule.key()));
+    return !(baseRules.containsKey(rule.key()) && rule.owner().equals("core"))
+        && !Composition.connectsApps(rule);
   }
 
   /** Adds or removes a rule. A table-miss rule returns when the rule that has replaced it goes. */
@@ -143,7 +146,7 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
     if (present && refusal(rule).isEmpty()) {
       datapath.execute(new FlowMod(FlowMod.Command.ADD, rule, /* notifyRemoval= */ true));
     } else if (baseRules.containsKey(rule.key())) {
-      program(baseRules.get(rule.key()), true);
+      program(Egress.of(fabric.network().view(), id).apply(baseRules.get(rule.key())), true);
     } else {
       var unused = datapath.lose(rule.key());
     }

@@ -15,6 +15,8 @@ import io.vantage.network.NetworkCommand.ReportFlows;
 import io.vantage.network.NetworkCommand.ReportGroups;
 import io.vantage.network.NetworkCommand.ReportMeters;
 import io.vantage.network.NetworkEvent;
+import io.vantage.northbound.DesiredRules;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -94,10 +96,13 @@ final class Programming {
     Egress now = Egress.of(network.view(), id);
     egresses.put(id, now);
     FakeSwitch sw = switches.apply(id);
-    for (FlowEntry entry : network.view().flows(id)) {
-      FlowRule rule = now.apply(entry.rule());
-      if (entry.state() != FlowState.PENDING_REMOVE && !rule.equals(before.apply(entry.rule()))) {
-        sw.program(rule, true);
+    List<FlowRule> rules = new ArrayList<>(sw.tableMissRules());
+    rules.removeIf(rule -> network.view().flow(rule.key()).isPresent());
+    DesiredRules.rulesOn(network.view(), id).forEach(rules::add);
+    for (FlowRule rule : rules) {
+      if (!now.apply(rule).equals(before.apply(rule))) {
+        sw.program(now.apply(rule), true);
+        afterEachRule.run();
       }
     }
     // A group can go only when no other one refers to it any more.

@@ -54,8 +54,18 @@ final class Replicas implements AutoCloseable {
     }
   }
 
-  void stop(String app) {
+  void install(App app) {
+    usersApps.add(app.name());
+    alive.forEach(member -> member.dispatcher.apps().start(app, Apps.Isolation.OWN_THREAD));
+  }
+
+  /** Returns whether it was the app of a user. */
+  boolean stop(String app) {
     alive.forEach(member -> member.dispatcher.apps().stop(app));
+    if (usersApps.contains(app)) {
+      alive.forEach(member -> member.dispatcher.apps().removeEphemeralRules(app));
+    }
+    return usersApps.contains(app);
   }
 
   ReplicaId leader() {

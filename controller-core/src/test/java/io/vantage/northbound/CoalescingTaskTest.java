@@ -11,18 +11,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class CoalescingTaskTest {
-  private final AtomicReference<AppContext> context = new AtomicReference<>();
+  private final AtomicReference<InternalContext> context = new AtomicReference<>();
   private final AtomicInteger runs = new AtomicInteger();
 
   private final App app =
-      new App() {
+      new InternalApp() {
         @Override
         public String name() {
           return "woken";
         }
 
         @Override
-        public void start(AppContext given) {
+        public void start(InternalContext given) {
           context.set(given);
         }
       };

@@ -48,18 +48,22 @@ class FactsTest {
   private final Fabric fabric = Fabric.cluster(3, () -> List.of(publisher, reader));
 
   private static FlowRule ruleFor(DatapathId dpid, Lane lane) {
-    return FlowRule.on(dpid).priority(lane.number).purpose(Purpose.internal("a lane")).build();
+    return FlowRule.on(dpid)
+        .table(0)
+        .priority(lane.number)
+        .purpose(Purpose.internal("a lane"))
+        .build();
   }
 
-  private static App app(String name, Consumer<AppContext> start) {
-    return new App() {
+  private static App app(String name, Consumer<InternalContext> start) {
+    return new InternalApp() {
       @Override
       public String name() {
         return name;
       }
 
       @Override
-      public void start(AppContext context) {
+      public void start(InternalContext context) {
         start.accept(context);
       }
     };
@@ -152,7 +156,7 @@ class FactsTest {
     DatapathId dpid = new DatapathId(1);
     List<FlowRule> old =
         Stream.of(7, 8, 9)
-            .map(lane -> FlowRule.on(dpid).priority(lane).owner("reader").build())
+            .map(lane -> FlowRule.on(dpid).table(0).priority(lane).owner("reader").build())
             .toList();
     fabric.network().apply(new NetworkCommand.AddFlows(dpid, old));
 

@@ -23,7 +23,8 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Paths;
@@ -94,9 +95,9 @@ class DispatcherTest {
   }
 
   /** Keeps the packets it sees. */
-  private static final class Recorder implements App {
+  private static final class Recorder implements InternalApp {
     private final List<PacketIn> seen = new CopyOnWriteArrayList<>();
-    private AppContext context;
+    private InternalContext context;
     private Switch last;
 
     @Override
@@ -105,7 +106,7 @@ class DispatcherTest {
     }
 
     @Override
-    public void start(AppContext given) {
+    public void start(InternalContext given) {
       context = given;
       given.onPacketIn(
           (packet, from) -> {
@@ -186,14 +187,14 @@ class DispatcherTest {
     PacketIn twice =
         new PacketIn(other, 1, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, packet(1, 6).data());
     App meanwhile =
-        new App() {
+        new InternalApp() {
           @Override
           public String name() {
             return "meanwhile";
           }
 
           @Override
-          public void start(AppContext context) {
+          public void start(InternalContext context) {
             context.onPacketIn(
                 (packet, from) -> {
                   if (packet.dpid().equals(dpid)) {
@@ -286,7 +287,7 @@ class DispatcherTest {
 
     long taken =
         IntStream.range(0, 10_000)
-            .mapToObj(priority -> FlowRule.on(dpid).priority(priority).build())
+            .mapToObj(priority -> FlowRule.on(dpid).table(0).priority(priority).build())
             .filter(recorder.last::installEphemeral)
             .count();
 
@@ -582,14 +583,14 @@ class DispatcherTest {
   @Test
   void shouldKeepFailuresOfAnAppFromOthers() {
     App broken =
-        new App() {
+        new InternalApp() {
           @Override
           public String name() {
             return "broken";
           }
 
           @Override
-          public void start(AppContext context) {
+          public void start(InternalContext context) {
             context.onPacketIn(
                 (packet, from) -> {
                   throw new IllegalStateException("a mistake");

@@ -34,8 +34,10 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Rpc;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.WireFormat;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalContext;
 import io.vantage.openflow.capture.CapturedMessage;
 import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
@@ -86,7 +88,23 @@ class ArchitectureTest {
           .resideInAPackage("io.vantage.apps.forwarding.plan")
           .should()
           .dependOnClassesThat()
-          .belongToAnyOf(AppContext.class, NetworkView.class);
+          .belongToAnyOf(AppContext.class, InternalContext.class, NetworkView.class);
+
+  /** The exceptions copy purposes, show them in a message, or recognise data from before them. */
+  @ArchTest
+  static final ArchRule SHOULD_DECIDE_NOTHING_ABOUT_PACKETS_BY_PURPOSES =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(
+              "io.vantage.server..",
+              "io.vantage.apps.verification",
+              "io.vantage.network.names",
+              DEVTOOLS)
+          .and()
+          .haveNameNotMatching(
+              ".*\\.(FlowRule|DesiredStore|FragmentRules|SecondPass|RuleConflicts|Policy|UpgradeGracePeriod)")
+          .should()
+          .callMethod(FlowRule.class, "purpose");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_PRODUCT_FREE_OF_TOOLS =
@@ -126,6 +144,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "io.vantage.apps..",
               "io.vantage.northbound..",
+              "io.vantage.annotation",
               "io.vantage.concurrent",
               "io.vantage.model..",
               "io.vantage.network..",

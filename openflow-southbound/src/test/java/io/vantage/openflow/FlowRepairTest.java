@@ -37,6 +37,7 @@ class FlowRepairTest {
   void shouldRecogniseARuleThatTheSwitchShowsInCanonicalForm() {
     FlowRule rule =
         FlowRule.on(sw.id())
+            .table(0)
             .priority(7)
             .match(
                 MatchField.IPV4,
@@ -119,7 +120,7 @@ class FlowRepairTest {
   @Test
   void shouldReadSwitchesLessOftenIfTheyHaveVeryManyRules() {
     for (int i = 0; i < FlowReconciler.RULES_PER_INTERVAL; i++) {
-      sw.putForeign(FlowRule.on(sw.id()).match(Field.IN_PORT.is(100 + i)).build());
+      sw.putForeign(FlowRule.on(sw.id()).table(0).match(Field.IN_PORT.is(100 + i)).build());
     }
     scenario.pass(FlowReconciler.INTERVAL.multipliedBy(2));
     Southbound master = scenario.replica(scenario.masters(sw).get(0));
@@ -151,7 +152,7 @@ class FlowRepairTest {
 
   @Test
   void shouldGiveARestartedSwitchItsDenialsBeforeItsTableMissRules() {
-    FlowRule denial = FlowRule.on(sw.id()).priority(8).build();
+    FlowRule denial = FlowRule.on(sw.id()).table(0).priority(8).build();
     scenario.desire(sw, denial);
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
     List<Integer> priorities = new ArrayList<>();
@@ -171,7 +172,8 @@ class FlowRepairTest {
   void shouldWriteTimedRulesAgainAfterARestartThoughAnotherRuleWasWrittenMeanwhile() {
     Group group = new Group(sw.id(), 1, Group.Type.ALL, List.of(), "test");
     Meter meter = new Meter(sw.id(), 5, Meter.Unit.PACKETS_PER_SECOND, 10, 0, "test");
-    FlowRule timed = FlowRule.on(sw.id()).priority(8).output(2).idleTimeoutSeconds(60).build();
+    FlowRule timed =
+        FlowRule.on(sw.id()).table(0).priority(8).output(2).idleTimeoutSeconds(60).build();
     scenario.submit(new NetworkCommand.PutGroup(group));
     scenario.submit(new NetworkCommand.PutMeter(meter));
     scenario.desire(sw, timed);
@@ -187,7 +189,8 @@ class FlowRepairTest {
 
   @Test
   void shouldWriteTimedRulesAgainAfterARestartThoughTheFirstComparisonFailed() {
-    FlowRule timed = FlowRule.on(sw.id()).priority(8).output(2).idleTimeoutSeconds(60).build();
+    FlowRule timed =
+        FlowRule.on(sw.id()).table(0).priority(8).output(2).idleTimeoutSeconds(60).build();
     scenario.desire(sw, timed);
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
@@ -242,6 +245,7 @@ class FlowRepairTest {
         rule ->
             rule.priority() == 7
                 ? FlowRule.on(rule.dpid())
+                    .table(0)
                     .priority(7)
                     .cookie(rule.cookie())
                     .actions(new Action.Output(99))
@@ -277,6 +281,7 @@ class FlowRepairTest {
         rule ->
             rule.priority() == 7
                 ? FlowRule.on(rule.dpid())
+                    .table(0)
                     .priority(8)
                     .cookie(rule.cookie())
                     .actions(rule.actions())
@@ -338,7 +343,8 @@ class FlowRepairTest {
 
   @Test
   void shouldDeleteARuleThatItWroteAgainBeforeItsExpiryWasCommitted() {
-    FlowRule timed = FlowRule.on(sw.id()).priority(8).output(2).idleTimeoutSeconds(1).build();
+    FlowRule timed =
+        FlowRule.on(sw.id()).table(0).priority(8).output(2).idleTimeoutSeconds(1).build();
     scenario.desire(sw, timed);
     scenario.cluster().cutOff(1);
     scenario.pass(Duration.ofSeconds(1));
@@ -359,7 +365,7 @@ class FlowRepairTest {
   @Test
   void shouldSendTheNewestOfManyChangesToARule() {
     for (int port = 1; port <= 50; port++) {
-      scenario.desire(sw, FlowRule.on(sw.id()).priority(7).output(port).build());
+      scenario.desire(sw, FlowRule.on(sw.id()).table(0).priority(7).output(port).build());
     }
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 

@@ -29,16 +29,21 @@ class FlowTest {
   private final SimulatedSwitch sw = scenario.settledSwitch(1, 4);
 
   static FlowRule rule(SimulatedSwitch sw, int priority) {
-    return FlowRule.on(sw.id()).priority(priority).output(2).owner("test").build();
+    return FlowRule.on(sw.id()).table(0).priority(priority).output(2).owner("test").build();
   }
 
   private FlowRule timed(int priority) {
-    return FlowRule.on(sw.id()).priority(priority).output(2).idleTimeoutSeconds(60).build();
+    return FlowRule.on(sw.id())
+        .table(0)
+        .priority(priority)
+        .output(2)
+        .idleTimeoutSeconds(60)
+        .build();
   }
 
   @Test
   void shouldProgramWhatIsCommittedWithATaggedCookie() {
-    FlowRule rule = FlowRule.on(sw.id()).priority(9).output(2).cookie(0xabc).build();
+    FlowRule rule = FlowRule.on(sw.id()).table(0).priority(9).output(2).cookie(0xabc).build();
 
     scenario.desire(sw, rule);
     scenario.until(() -> scenario.state(rule.key()).equals(Optional.of(FlowState.ADDED)));
@@ -106,7 +111,7 @@ class FlowTest {
     FlowRule changed = rule(sw, 8);
     scenario.desire(sw, lost, changed);
     scenario.until(() -> scenario.allFlowsAdded(sw, 2 + BASE_RULES));
-    FlowRule other = FlowRule.on(sw.id()).priority(8).output(3).build();
+    FlowRule other = FlowRule.on(sw.id()).table(0).priority(8).output(3).build();
     sw.loseFlow(lost.key());
     sw.putForeign(Cookies.replicated(other));
 
@@ -179,7 +184,7 @@ class FlowTest {
         .as("25 rules and the first report")
         .isEqualTo(26);
 
-    scenario.desire(sw, FlowRule.on(sw.id()).priority(8).output(2).build());
+    scenario.desire(sw, FlowRule.on(sw.id()).table(0).priority(8).output(2).build());
     scenario.until(() -> scenario.allFlowsAdded(sw, 26 + BASE_RULES));
     assertThat(scenario.cluster().urgentUpdates() - before).isEqualTo(28);
   }
@@ -291,7 +296,7 @@ class FlowTest {
 
   @Test
   void shouldKeepTheTableMissRuleOfAUser() {
-    FlowRule drop = FlowRule.on(sw.id()).priority(0).owner("rest").build();
+    FlowRule drop = FlowRule.on(sw.id()).table(0).priority(0).owner("rest").build();
 
     scenario.desire(sw, drop);
     scenario.pass(Duration.ofSeconds(30));
@@ -303,6 +308,7 @@ class FlowTest {
   void shouldReplaceTheTableMissOfAnOlderRelease() {
     FlowRule miss =
         FlowRule.on(sw.id())
+            .table(0)
             .priority(0)
             .output(PortNumbers.CONTROLLER)
             .owner(BaseRules.OWNER)

@@ -50,7 +50,7 @@ class GroupTest {
   void shouldNotLoseARuleThatMovesToAnotherGroup() {
     sw.installSlowly(Duration.ofMillis(20));
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
-    FlowRule.Builder rule = FlowRule.on(sw.id()).priority(9).owner("test");
+    FlowRule.Builder rule = FlowRule.on(sw.id()).table(0).priority(9).owner("test");
     scenario.desire(sw, rule.actions(List.of(new Action.ToGroup(1))).build());
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
@@ -70,9 +70,11 @@ class GroupTest {
   void shouldNotLoseARuleWhoseEgressGroupGoesBetweenTwoMasters() {
     Group egress = Egress.group(sw.id(), 3, "test");
     FlowKey entry = Egress.entry(sw.id());
-    FlowRule rule = FlowRule.on(sw.id()).priority(9).output(3).build();
+    FlowRule rule = FlowRule.on(sw.id()).table(0).priority(9).output(3).build();
     scenario.desire(
-        sw, rule, FlowRule.on(sw.id()).priority(entry.priority()).match(entry.match()).build());
+        sw,
+        rule,
+        FlowRule.on(sw.id()).table(0).priority(entry.priority()).match(entry.match()).build());
     scenario.submit(new NetworkCommand.PutGroup(egress));
     scenario.pass(Duration.ofSeconds(1));
     assertThat(sw.flows().get(rule.key()).actions())
@@ -112,7 +114,8 @@ class GroupTest {
   void shouldAddGroupsAndMetersBeforeTheRulesThatUseThem() {
     Group inner = group(2, new Action.Output(3));
     Group outer = group(1, new Action.ToGroup(2));
-    FlowRule rule = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
+    FlowRule rule =
+        FlowRule.on(sw.id()).table(0).priority(9).actions(new Action.ToGroup(1)).build();
     scenario.desire(sw, rule);
     scenario.until(() -> scenario.state(rule.key()).equals(Optional.of(FlowState.FAILED)));
 
@@ -130,7 +133,8 @@ class GroupTest {
   @Test
   void shouldNotReportARuleAsFailedThatComesWithItsGroup() {
     sw.installSlowly(Duration.ofMillis(5));
-    FlowRule user = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
+    FlowRule user =
+        FlowRule.on(sw.id()).table(0).priority(9).actions(new Action.ToGroup(1)).build();
     Network network = scenario.network(1);
     network.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
     network.submit(new NetworkCommand.AddFlows(sw.id(), List.of(user)));
@@ -145,7 +149,8 @@ class GroupTest {
   void shouldAddARuleWhoseGroupComesWhileItsRefusalIsBeingReported() {
     Network network = scenario.network(1);
     for (int id = 1; id <= 20; id++) {
-      FlowRule user = FlowRule.on(sw.id()).priority(id).actions(new Action.ToGroup(id)).build();
+      FlowRule user =
+          FlowRule.on(sw.id()).table(0).priority(id).actions(new Action.ToGroup(id)).build();
       network.submit(new NetworkCommand.AddFlows(sw.id(), List.of(rule(sw, 100 + id))));
       scenario.pass(Duration.ofNanos(id % 5 * 500_000L));
       network.submit(new NetworkCommand.AddFlows(sw.id(), List.of(user)));
@@ -160,7 +165,8 @@ class GroupTest {
   @Test
   void shouldRepairAGroupThatWasDeletedWithItsRules() {
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
-    FlowRule rule = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
+    FlowRule rule =
+        FlowRule.on(sw.id()).table(0).priority(9).actions(new Action.ToGroup(1)).build();
     scenario.desire(sw, rule);
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
@@ -175,7 +181,8 @@ class GroupTest {
   @ValueSource(ints = {1, 50})
   void shouldRepairARuleWhoseGroupWasDeletedDuringAComparison(int commitMillis) {
     scenario.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
-    FlowRule rule = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
+    FlowRule rule =
+        FlowRule.on(sw.id()).table(0).priority(9).actions(new Action.ToGroup(1)).build();
     scenario.desire(sw, rule);
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
     Object before = scenario.replica(1).rulesOn(sw.id()).orElseThrow();

@@ -29,7 +29,7 @@ class LeftoversTest {
 
   private FlowKey leave(int in, int out) {
     FlowRule rule =
-        FlowRule.on(sw.id()).priority(10).match(Field.IN_PORT.is(in)).output(out).build();
+        FlowRule.on(sw.id()).table(0).priority(10).match(Field.IN_PORT.is(in)).output(out).build();
     sw.putForeign(Cookies.replicated(rule));
     return rule.key();
   }
@@ -71,7 +71,12 @@ class LeftoversTest {
   @Test
   void shouldGiveWayToTheRulesOfTheClusterAtOnce() {
     FlowRule wanted =
-        FlowRule.on(sw.id()).priority(10).match(Field.IN_PORT.is(HOST)).output(HOST).build();
+        FlowRule.on(sw.id())
+            .table(0)
+            .priority(10)
+            .match(Field.IN_PORT.is(HOST))
+            .output(HOST)
+            .build();
     scenario.connectToAll(sw);
     scenario.until(() -> scenario.masters(sw).size() == 1);
 

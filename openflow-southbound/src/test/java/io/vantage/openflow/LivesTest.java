@@ -184,6 +184,7 @@ class LivesTest {
     boolean toGroup = random.nextBoolean() && sw.version() == OpenFlowVersion.OF_1_3;
     int target = 1 + random.nextInt(2);
     return FlowRule.on(sw.id())
+        .table(0)
         .priority(100 + random.nextInt(3))
         .match(Field.IN_PORT.is(1 + random.nextInt(2)))
         .actions(toGroup ? new Action.ToGroup(target) : new Action.Output(target))

@@ -33,7 +33,12 @@ class RefusalTest {
   private final SimulatedSwitch sw = scenario.settledSwitch(1, 4);
 
   private FlowRule timed(int priority) {
-    return FlowRule.on(sw.id()).priority(priority).output(2).idleTimeoutSeconds(60).build();
+    return FlowRule.on(sw.id())
+        .table(0)
+        .priority(priority)
+        .output(2)
+        .idleTimeoutSeconds(60)
+        .build();
   }
 
   @Test
@@ -128,7 +133,7 @@ class RefusalTest {
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
     sw.refuse(rule -> rule.priority() == 8 ? Optional.of(BAD_PORT) : Optional.empty());
 
-    scenario.desire(sw, FlowRule.on(sw.id()).priority(8).output(99).build());
+    scenario.desire(sw, FlowRule.on(sw.id()).table(0).priority(8).output(99).build());
     scenario.pass(Duration.ofSeconds(26));
 
     assertThat(scenario.state(rule(sw, 8).key())).contains(FlowState.FAILED);

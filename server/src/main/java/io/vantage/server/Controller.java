@@ -27,7 +27,7 @@ import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
-import io.vantage.runtime.apps.PacketRequests;
+import io.vantage.runtime.apps.Composer;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.SwitchMover;
@@ -196,7 +196,7 @@ public final class Controller implements AutoCloseable {
             view,
             apps,
             settings.assignment(),
-            Set.of(BaseRules.OWNER, PacketRequests.OWNER, Stage.DESTINATIONS.owner())::contains,
+            Set.of(BaseRules.OWNER, Composer.OWNER, Stage.DESTINATIONS.owner())::contains,
             HIDDEN_KEYS.or(key -> key.startsWith(ManualTransfers.KEY)));
   }
 

@@ -14,13 +14,14 @@ import io.vantage.model.layout.Stage;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.FactPublisher;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,7 @@ import java.util.function.Predicate;
  * <p>A switch that cannot enforce the denials forwards nothing.
  */
 @AutoService(App.class)
-public final class Acl implements App {
+public final class Acl implements InternalApp {
   public static final String NAME = "acl";
   private static final int MAX_RULES = 1000;
   private static final String EDGE = "edge";
@@ -118,7 +119,7 @@ public final class Acl implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     Policy policy = new Policy(context, "the firewall");
     AtomicReference<List<AccessRule>> current = new AtomicReference<>(List.of());
     Facts<FilteredPort> filtered = new Facts<>(context, FilteredPort.class);

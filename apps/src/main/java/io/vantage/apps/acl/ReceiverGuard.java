@@ -12,7 +12,7 @@ import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
@@ -27,7 +27,7 @@ final class ReceiverGuard implements PacketInterceptor {
 
   private final NetworkView view;
 
-  ReceiverGuard(AppContext context) {
+  ReceiverGuard(InternalContext context) {
     view = context.network();
     OwnRules own = context.rules();
     filters =

@@ -7,8 +7,9 @@ import io.vantage.apps.support.SettingLine;
 import io.vantage.model.MacAddress;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,7 +23,7 @@ import java.util.Optional;
  * limits and mirrors apply to the real address.
  */
 @AutoService(App.class)
-public final class Balancer implements App {
+public final class Balancer implements InternalApp {
   /** The MAC address of all virtual addresses. */
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:42");
 
@@ -82,7 +83,7 @@ public final class Balancer implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     new LoadBalancer(context).start();
   }
 }

@@ -11,9 +11,9 @@ import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TcpSegment;
 import io.vantage.model.rule.Action;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Switch;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class HealthChecks {
   private static final int MAX_SEARCHED = 6400; // all hosts of all services
   private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(5);
 
-  private final AppContext context;
+  private final InternalContext context;
 
   /**
    * Has an entry for each healthy server. A server is a backend's address and, for a TCP service,
@@ -52,7 +52,7 @@ final class HealthChecks {
   private final ConcurrentMap<String, Integer> unansweredProbes = new ConcurrentHashMap<>();
   private final ExpiringSet<String> recentlySearched;
 
-  HealthChecks(AppContext context) {
+  HealthChecks(InternalContext context) {
     this.context = context;
     this.healthy = context.map("serving", Function.identity(), Function.identity());
 

@@ -27,10 +27,10 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.FactPublisher;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
@@ -60,7 +60,7 @@ final class LoadBalancer {
 
   private volatile Balancer.Settings settings = Balancer.Settings.DEFAULT;
   private volatile List<Service> services = List.of();
-  private final AppContext context;
+  private final InternalContext context;
   private final HealthChecks checks;
   private final RuleReconciler reconciler;
   private final FactPublisher facts;
@@ -68,7 +68,7 @@ final class LoadBalancer {
   private volatile long nextCheckNanos;
   private volatile long settingsChangedNanos;
 
-  LoadBalancer(AppContext context) {
+  LoadBalancer(InternalContext context) {
     this.context = context;
     neighbours = new Neighbours(context);
     checks = new HealthChecks(context);

@@ -19,7 +19,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
@@ -47,7 +47,7 @@ final class DhcpResponder {
 
   private volatile List<Scope> scopes = List.of();
   private volatile List<NetworkView.Subscription> requests = List.of();
-  private final AppContext context;
+  private final InternalContext context;
   private final Leases leases;
   private final PortRateLimiter rateLimiter;
 
@@ -125,7 +125,7 @@ final class DhcpResponder {
     }
   }
 
-  DhcpResponder(AppContext context) {
+  DhcpResponder(InternalContext context) {
     this.context = context;
     leases = new Leases(context.map("leases", Lease::text, Lease::parse), context.clock());
     rateLimiter =

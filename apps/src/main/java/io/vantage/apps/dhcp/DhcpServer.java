@@ -4,7 +4,8 @@ import com.google.auto.service.AutoService;
 import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.MacAddress;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.Optional;
 
 /**
@@ -13,7 +14,7 @@ import java.util.Optional;
  * requests only at edge ports, and does nothing until a subnet is set.
  */
 @AutoService(App.class)
-public final class DhcpServer implements App {
+public final class DhcpServer implements InternalApp {
   /** The server shares the router's MAC address, because it often has a gateway's IP address. */
   static final MacAddress MAC = VirtualAddress.SHARED_MAC;
 
@@ -39,7 +40,7 @@ public final class DhcpServer implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     new DhcpResponder(context).start();
   }
 }

@@ -17,10 +17,10 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.FactPublisher;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Recomputation;
@@ -49,7 +49,7 @@ final class Forwarder {
   private static final Duration QUIET_TIME = Duration.ofSeconds(3);
   private static final int MAX_NEEDS = 65_536;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final StoredRules stored;
   private final OtherApps others;
   private final RuleReconciler reconciler;
@@ -78,7 +78,7 @@ final class Forwarder {
   /** A packet has just missed the rules of a host that a switch gets only on demand. */
   private record Need(DatapathId dpid, HostKey host) {}
 
-  Forwarder(AppContext context) {
+  Forwarder(InternalContext context) {
     this.context = context;
     stored = new StoredRules(context);
     others = new OtherApps(context);

@@ -6,7 +6,8 @@ import com.google.auto.service.AutoService;
 import io.vantage.apps.facts.RuleLimit;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.path.Metric;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * flood broadcasts and multicasts by themselves, along a spanning tree. See ADR 57 and ADR 64.
  */
 @AutoService(App.class)
-public final class Forwarding implements App {
+public final class Forwarding implements InternalApp {
   public static final String NAME = "forwarding";
 
   /**
@@ -70,7 +71,7 @@ public final class Forwarding implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     new Forwarder(context).start();
   }
 }

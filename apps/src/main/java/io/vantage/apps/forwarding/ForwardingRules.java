@@ -19,8 +19,8 @@ import io.vantage.network.Egress;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.RuleSteps;
 import io.vantage.northbound.Step;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * @param isNeeded tests whether a packet has just missed a rule that is installed only on demand
  */
 record ForwardingRules(
-    AppContext context,
+    InternalContext context,
     Transition transition,
     OtherApps others,
     RuleDemand demand,

@@ -7,9 +7,9 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.Recomputation;
 import java.time.Duration;
@@ -34,7 +34,7 @@ record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements In
   private static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
   @Override
-  public void watch(AppContext context, Recomputation rules) {
+  public void watch(InternalContext context, Recomputation rules) {
     Set<HostKey> waiting = ConcurrentHashMap.newKeySet();
     CoalescingTask task =
         new CoalescingTask(

@@ -10,20 +10,20 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Field;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Switch;
 
 /**
  * Learns hosts from the frames and copies that reach the controller. Thread-safe and non-blocking.
  */
 final class HostLearner {
-  private final AppContext context;
+  private final InternalContext context;
   private final Neighbours neighbours;
 
   /** The copies from ports that discovery is still probing. Their senders may never speak again. */
   private final HeldPackets earlyCopies;
 
-  HostLearner(AppContext context) {
+  HostLearner(InternalContext context) {
     this.context = context;
     this.neighbours = new Neighbours(context);
     this.earlyCopies = new HeldPackets(context);

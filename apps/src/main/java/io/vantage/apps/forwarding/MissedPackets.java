@@ -19,8 +19,8 @@ import io.vantage.model.packet.Payload;
 import io.vantage.model.rule.Action;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
 import java.time.Duration;
@@ -43,7 +43,7 @@ final class MissedPackets {
 
   private static final int MAX_SEARCHES = 16_384;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Supplier<Transition> transition;
   private final Installed installed;
   private final OtherApps others;
@@ -62,7 +62,7 @@ final class MissedPackets {
    * @param onMiss gets the ingress port of each packet that lacked its rule towards a known host
    */
   MissedPackets(
-      AppContext context,
+      InternalContext context,
       Supplier<Transition> transition,
       Installed installed,
       OtherApps others,

@@ -12,9 +12,9 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.Match;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +30,7 @@ record OtherApps(
     Facts<GuardInPlace> guardsInPlace)
     implements Input {
 
-  OtherApps(AppContext context) {
+  OtherApps(InternalContext context) {
     this(
         new Facts<>(context, FilteredPort.class),
         new Facts<>(context, SegmentVlan.class),
@@ -40,7 +40,7 @@ record OtherApps(
   }
 
   @Override
-  public void watch(AppContext context, Recomputation rules) {
+  public void watch(InternalContext context, Recomputation rules) {
     Stream.of(
             filteredPorts.affecting((fact, outdated) -> outdated.request(fact.port().dpid())),
             segments,

@@ -14,9 +14,9 @@ import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.SharedPorts;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * while their sources stay the same instances. Confined to the app's thread.
  */
 final class SnapshotReader implements Input {
-  private final AppContext context;
+  private final InternalContext context;
   private final StoredRules stored;
   private final RuleDemand demand;
   private final Facts<Detour> published;
@@ -65,7 +65,8 @@ final class SnapshotReader implements Input {
    *
    * @param onChange runs on any thread when the next snapshot may differ, apart from its hosts
    */
-  SnapshotReader(AppContext context, StoredRules stored, RuleDemand demand, Runnable onChange) {
+  SnapshotReader(
+      InternalContext context, StoredRules stored, RuleDemand demand, Runnable onChange) {
     this.context = context;
     this.stored = stored;
     this.demand = demand;
@@ -74,7 +75,7 @@ final class SnapshotReader implements Input {
   }
 
   @Override
-  public void watch(AppContext app, Recomputation rules) {
+  public void watch(InternalContext app, Recomputation rules) {
     published.affecting((detour, outdated) -> onChange.run()).watch(app, rules);
     app.onEvent(
         (partition, index, event) -> {

@@ -15,8 +15,8 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.HostKey;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.OwnRules;
 import java.util.Collections;
 import java.util.List;
@@ -33,14 +33,14 @@ import java.util.function.Predicate;
 final class StoredRules implements Installed {
   private static final int MAX_DRAINING = 65_536;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final OwnRules rules;
   private final Function<DatapathId, SortedMap<Integer, Order<PortRole>>> roles;
   private final Function<DatapathId, Boolean> mayFloodUnknownHosts;
   private final ExpiringSet<HostKey> draining;
   private volatile Object version = new Object();
 
-  StoredRules(AppContext context) {
+  StoredRules(InternalContext context) {
     this.context = context;
     rules = context.rules();
     roles = rules.cache(FloodPort::isStoredIn, this::readRoles);

@@ -5,8 +5,8 @@ import io.vantage.apps.forwarding.plan.ForwardingGraph;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.packet.Frames;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.InternalContext;
 import io.vantage.path.SpanningTree;
 import java.time.Duration;
 import java.util.List;
@@ -29,11 +29,11 @@ final class UnmanagedSwitches {
 
   private static final byte[] LOOPBACK_REPLY = {0, 0, 1, 0, 0, 0};
 
-  private final AppContext context;
+  private final InternalContext context;
 
   private final CoalescingTask teachTask;
 
-  UnmanagedSwitches(AppContext context, Supplier<ForwardingGraph> graph) {
+  UnmanagedSwitches(InternalContext context, Supplier<ForwardingGraph> graph) {
     this.context = context;
     this.teachTask = new CoalescingTask(context, TREE_CHANGE_TIME, () -> teach(graph.get()));
   }

@@ -5,19 +5,21 @@ import io.vantage.apps.policy.FragmentLabel;
 import io.vantage.apps.policy.FragmentRules;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketInterceptor;
+import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
 import java.util.List;
@@ -33,7 +35,7 @@ import java.util.List;
  * Those apps add them, so that a rule and its fragment rule change together.
  */
 @AutoService(App.class)
-public final class Fragments implements App {
+public final class Fragments implements InternalApp {
   public static final String NAME = "fragments";
 
   @Override
@@ -47,7 +49,7 @@ public final class Fragments implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     RuleReconciler.onLeader(context)
         .dependsOn(
             Input.events(
@@ -82,9 +84,11 @@ public final class Fragments implements App {
     return FragmentRules.needsFragmentRule(entry.rule().match()) && isCovered(entry.rule());
   }
 
-  /** Policies bring their own fragment rules, and plumbing needs none. */
+  /** Policies bring their own fragment rules, and the requests of apps get none. */
   private static boolean isCovered(FlowRule rule) {
-    return !RuleList.isPolicyRule(rule) && rule.purpose().kind() != Purpose.Kind.PLUMBING;
+    return !RuleList.isPolicyRule(rule)
+        && !AppStage.combines(rule.table())
+        && rule.cookie() != PacketKind.REQUEST_COOKIE;
   }
 
   /**

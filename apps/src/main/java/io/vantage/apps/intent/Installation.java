@@ -13,8 +13,8 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.RuleChanges;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ final class Installation {
   /** After this time, a step that the switches have not confirmed is reported. */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final IntentRules all;
 
   // What the steps so far have requested.
@@ -66,7 +66,7 @@ final class Installation {
   }
 
   /** Creates an installation without a target, which continues from stored rules. */
-  Installation(AppContext context, IntentRules all, DesiredRules stored) {
+  Installation(InternalContext context, IntentRules all, DesiredRules stored) {
     this.context = context;
     this.all = all;
     addRequested(stored);

@@ -2,6 +2,7 @@ package io.vantage.apps.intent;
 
 import static io.vantage.model.InvalidFieldException.checkField;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Match;
@@ -16,6 +17,7 @@ import java.util.TreeSet;
  * The constructors throw an {@link io.vantage.model.InvalidFieldException} if their arguments are
  * inconsistent.
  */
+@PublicApi
 public sealed interface Intent {
   /** Owner of all rules and groups of intents, and name of the app. */
   String OWNER = "intents";

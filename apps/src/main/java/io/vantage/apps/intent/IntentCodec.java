@@ -38,9 +38,15 @@ public final class IntentCodec {
 
   private IntentCodec() {}
 
-  /** Returns the stored form of an intent. */
+  /** Returns the stored form of an operator's intent. */
   public static String encode(Intent intent) {
+    return encode(intent, Optional.empty());
+  }
+
+  /** Returns the stored form of an intent, with the app that owns it. */
+  public static String encode(Intent intent, Optional<String> app) {
     ObjectNode json = JSON.createObjectNode().put("number", intent.id().number());
+    app.ifPresent(owner -> json.put("app", owner));
     if (intent instanceof Intent.HostToHost hosts) {
       json.put("type", "host-to-host").put("vlan", hosts.a().vlan());
       json.put("a", hosts.a().mac().toString()).put("b", hosts.b().mac().toString());
@@ -84,7 +90,11 @@ public final class IntentCodec {
   /** Parses a stored intent. If that is impossible, the result holds the reason. */
   public static StoredIntent decode(String text) {
     try {
-      return new StoredIntent(Optional.of(intent(JSON.readTree(text))), "");
+      JsonNode json = JSON.readTree(text);
+      return new StoredIntent(
+          Optional.of(intent(json)),
+          Optional.ofNullable(json.get("app")).map(JsonNode::asText),
+          "");
     } catch (JsonProcessingException e) {
       return StoredIntent.unreadable("it is not JSON");
     } catch (RuntimeException e) {

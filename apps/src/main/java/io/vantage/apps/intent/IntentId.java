@@ -2,6 +2,7 @@ package io.vantage.apps.intent;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.layout.TableLayout;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
  * has chosen. The cookies of the intent's flow rules and the IDs of its groups are derived from
  * this number.
  */
+@PublicApi
 public record IntentId(int number) {
   public static final int MAX = 1_000_000_000;
   private static final int WAY_BACK = 1 << 30;

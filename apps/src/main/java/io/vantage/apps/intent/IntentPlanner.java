@@ -11,10 +11,10 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.AppMap.Versioned;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.RuleChanges;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
@@ -53,7 +53,7 @@ final class IntentPlanner {
   private static final long MIN_GAIN_MICROS = 1_000;
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final AppMap<Optional<Intent>> intents;
   private final AppMap<IntentStatus> statuses;
   private final Runnable onProgress;
@@ -99,7 +99,7 @@ final class IntentPlanner {
    * @param onProgress is called on any thread when {@link #update} has something to do
    */
   IntentPlanner(
-      AppContext context,
+      InternalContext context,
       AppMap<Optional<Intent>> intents,
       AppMap<IntentStatus> statuses,
       IntentRules rules,

@@ -6,8 +6,8 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.RuleChanges;
 import io.vantage.northbound.RuleReconciler;
 import java.util.HashMap;
@@ -20,13 +20,13 @@ import java.util.function.BinaryOperator;
  * switches. Used on the app's thread only.
  */
 final class IntentRules {
-  private final AppContext context;
+  private final InternalContext context;
   private final RuleReconciler reconciler;
   private final Table<DatapathId, FlowKey, FlowRule> rules = HashBasedTable.create();
   private final Table<DatapathId, Integer, Group> groups = HashBasedTable.create();
   private boolean isInCharge;
 
-  IntentRules(AppContext context) {
+  IntentRules(InternalContext context) {
     this.context = context;
     this.reconciler = RuleReconciler.onLeader(context);
   }

@@ -1,5 +1,6 @@
 package io.vantage.apps.intent;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
 import io.vantage.path.Path;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * @param routes one route for each direction or branch. The list is empty if the intent has failed,
  *     or if the routes have more than {@link #MAX_LINKS} links in total
  */
+@PublicApi
 public record IntentStatus(State state, String reason, long version, List<Route> routes) {
   /**
    * Maximum number of links in a status. More would not fit into one entry of the replicated state.

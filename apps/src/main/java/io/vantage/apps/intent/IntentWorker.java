@@ -2,9 +2,9 @@ package io.vantage.apps.intent;
 
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.ProtectedPorts;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.InternalContext;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class IntentWorker {
 
   private final Set<String> changedKeys = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean haveDetoursChanged = new AtomicBoolean();
-  private final AppContext context;
+  private final InternalContext context;
   private final IntentRules rules;
   private final CoalescingTask planTask;
   private final AppMap<Optional<Intent>> intents;
@@ -37,7 +37,7 @@ final class IntentWorker {
   private Optional<IntentPlanner> planner = Optional.empty();
   private long nextTryNanos;
 
-  IntentWorker(AppContext context) {
+  IntentWorker(InternalContext context) {
     this.context = context;
     rules = new IntentRules(context);
     planTask = CoalescingTask.paced(context, Duration.ZERO, this::plan);

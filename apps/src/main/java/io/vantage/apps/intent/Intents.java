@@ -2,7 +2,8 @@ package io.vantage.apps.intent;
 
 import com.google.auto.service.AutoService;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 
 /**
  * Maintains intents, which describe traffic that the network should carry (see {@link Intent}). The
@@ -11,7 +12,7 @@ import io.vantage.northbound.AppContext;
  * becomes that leader.
  */
 @AutoService(App.class)
-public final class Intents implements App {
+public final class Intents implements InternalApp {
   /** The name of the map of intents. Its keys are the IDs that users have chosen. */
   public static final String MAP = "intents";
 
@@ -35,7 +36,7 @@ public final class Intents implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     new IntentWorker(context).start();
   }
 }

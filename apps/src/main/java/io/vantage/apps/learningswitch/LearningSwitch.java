@@ -2,7 +2,8 @@ package io.vantage.apps.learningswitch;
 
 import com.google.auto.service.AutoService;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 
 /**
  * Acts as a classic learning switch. It learns the port of each MAC address on each switch,
@@ -10,7 +11,7 @@ import io.vantage.northbound.AppContext;
  * everything else along the spanning tree. Each VLAN is learned separately.
  */
 @AutoService(App.class)
-public final class LearningSwitch implements App {
+public final class LearningSwitch implements InternalApp {
   static final String NAME = "learning-switch";
 
   @Override
@@ -29,7 +30,7 @@ public final class LearningSwitch implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     new MacLearner(context).start();
   }
 }

@@ -16,8 +16,8 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.SharedPorts;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.MacTable;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Switch;
@@ -60,7 +60,7 @@ final class MacLearner {
   /** Is incremented once per hard timeout, to age out the learned addresses. */
   private final AtomicInteger generation = new AtomicInteger();
 
-  private final AppContext context;
+  private final InternalContext context;
   private final CoalescingTask flushTask;
 
   /**
@@ -73,7 +73,7 @@ final class MacLearner {
   private record SwitchTable(
       Switch sw, int topologyVersion, int generation, MacTable ports, OptionalInt table) {}
 
-  MacLearner(AppContext context) {
+  MacLearner(InternalContext context) {
     this.context = context;
     flushTask = new CoalescingTask(context, FLUSH_DELAY, this::flushAllRules);
   }

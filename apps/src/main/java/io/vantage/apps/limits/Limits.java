@@ -18,10 +18,11 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Meter;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,7 +49,7 @@ import java.util.stream.IntStream;
  * when the flow rules are replaced, together with the changes to the other limits.
  */
 @AutoService(App.class)
-public final class Limits implements App {
+public final class Limits implements InternalApp {
 
   private static final String NAME = "limits";
   private static final int MAX_LIMITS = 500;
@@ -144,7 +145,7 @@ public final class Limits implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     Policy policy = new Policy(context, "the limits");
     context.configure(
         Settings.DEFAULT,
@@ -170,7 +171,7 @@ public final class Limits implements App {
   }
 
   private static DesiredRules desiredRules(
-      AppContext context, SwitchInfo sw, List<Limit> limits, Policy policy) {
+      InternalContext context, SwitchInfo sw, List<Limit> limits, Policy policy) {
     if (limits.isEmpty() || !sw.hasOvsExtensions()) {
       return DesiredRules.NOTHING;
     }

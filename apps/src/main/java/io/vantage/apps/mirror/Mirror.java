@@ -9,10 +9,11 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.layout.Stage;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * matches a packet applies. The packets of a host are copied on the host's own switch.
  */
 @AutoService(App.class)
-public final class Mirror implements App {
+public final class Mirror implements InternalApp {
   static final String NAME = "mirror";
   private static final int MAX_MIRRORS = 500;
 
@@ -112,7 +113,7 @@ public final class Mirror implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     Policy policy = new Policy(context, "the mirrors");
     context.configure(
         Settings.DEFAULT,

@@ -7,8 +7,8 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
@@ -35,7 +35,7 @@ final class PacketOutCopies implements PacketInterceptor {
   /** A frame that came from a switch as a packet-in, so that switch has already mirrored it. */
   private record SeenFrame(DatapathId dpid, int frameHash) {}
 
-  PacketOutCopies(AppContext context) {
+  PacketOutCopies(InternalContext context) {
 
     this.recentPacketIns = new ExpiringSet<>(MAX_SEEN, SEEN_LIFETIME, context::nanoTime);
     OwnRules own = context.rules();

@@ -13,7 +13,6 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
-import io.vantage.network.RuleOwnership;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketInterceptor;
 import java.util.ArrayList;
@@ -198,7 +197,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
     rule.match().fields().stream()
         .filter(field -> !LABEL_FIELDS.contains(field.field()))
         .forEach(fields::add);
-    String purpose = RuleOwnership.asRequested(rule).purpose().text();
+    String purpose = rule.purpose().text();
     FlowRule.Builder builder =
         rule.toBuilder()
             .match(new Match(fields))

@@ -9,11 +9,11 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class NamedHosts implements Input {
   /** Marks the stored keys that are not in the settings, but further addresses of named hosts. */
   private static final String SOLE_OWNER = "sole owner of ";
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Facts<Gateway> gateways;
   private final AppMap<List<MacAddress>> storedMacs;
   private final Set<InetAddress> searched = new HashSet<>();
@@ -54,7 +54,7 @@ public final class NamedHosts implements Input {
   private final Set<ConnectPoint> changedPorts = ConcurrentHashMap.newKeySet();
   private List<Host> lastSeen = List.of();
 
-  public NamedHosts(AppContext context) {
+  public NamedHosts(InternalContext context) {
     this.gateways = new Facts<>(context, Gateway.class);
     this.context = context;
     this.storedMacs =
@@ -70,7 +70,7 @@ public final class NamedHosts implements Input {
    * rules.
    */
   @Override
-  public void watch(AppContext app, Recomputation rules) {
+  public void watch(InternalContext app, Recomputation rules) {
     gateways.watch(app, rules);
     CoalescingTask check =
         new CoalescingTask(

@@ -11,10 +11,10 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.RuleReconciler;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class Policy {
 
   public final NamedHosts hosts;
   public final RuleReconciler reconciler;
-  final AppContext context;
+  final InternalContext context;
   final Facts<ServiceAddress> services;
   private final String title;
   private volatile Map<Long, Purpose> purposes = Map.of();
@@ -38,7 +38,7 @@ public final class Policy {
    *
    * @param title names the list in the purposes of its rules, as in "line 3 of the firewall"
    */
-  public Policy(AppContext context, String title) {
+  public Policy(InternalContext context, String title) {
     this.context = context;
     this.title = title;
     hosts = new NamedHosts(context);
@@ -94,7 +94,7 @@ public final class Policy {
    * @param filter selects the ports to consider, such as {@code Port::up}
    */
   public static boolean isAtEdge(
-      AppContext context, SwitchInfo sw, Topology topology, Predicate<Port> filter) {
+      InternalContext context, SwitchInfo sw, Topology topology, Predicate<Port> filter) {
     return topology.portsOf(sw.id()).stream()
         .filter(port -> filter.test(port) && PortNumbers.mayHaveHost(port.number()))
         .map(port -> new ConnectPoint(sw.id(), port.number()))

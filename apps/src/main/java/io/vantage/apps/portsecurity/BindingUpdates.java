@@ -4,9 +4,9 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import java.time.Duration;
 import java.util.Set;
@@ -18,12 +18,12 @@ final class BindingUpdates implements Recomputation {
   /** An address can also become free by a change at another switch, or when an alarm ends. */
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Bindings bindings;
   private final Set<DatapathId> outdated = ConcurrentHashMap.newKeySet();
   private final CoalescingTask task;
 
-  BindingUpdates(AppContext context, Bindings bindings) {
+  BindingUpdates(InternalContext context, Bindings bindings) {
     this.context = context;
     this.bindings = bindings;
     this.task = CoalescingTask.paced(context, Duration.ZERO, this::update);

@@ -10,10 +10,10 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import java.net.InetAddress;
 import java.util.List;
@@ -33,7 +33,7 @@ final class Bindings implements Input {
 
   volatile List<PortLine> lines = List.of();
 
-  private final AppContext context;
+  private final InternalContext context;
   private final AppMap<Binding> stored;
   private final Facts<VirtualAddress> ofApps;
   private final Map<String, Binding> learned = new ConcurrentHashMap<>();
@@ -43,14 +43,14 @@ final class Bindings implements Input {
    */
   private final Set<ConnectPoint> committing = ConcurrentHashMap.newKeySet();
 
-  Bindings(AppContext context) {
+  Bindings(InternalContext context) {
     this.context = context;
     this.stored = context.map("bindings", Binding::text, Binding::parse);
     this.ofApps = new Facts<>(context, VirtualAddress.class);
   }
 
   @Override
-  public void watch(AppContext app, Recomputation rules) {
+  public void watch(InternalContext app, Recomputation rules) {
     stored.onChange(
         (address, binding) -> {
           Binding before =

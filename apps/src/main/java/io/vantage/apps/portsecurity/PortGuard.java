@@ -14,11 +14,10 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.Purpose;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Step;
@@ -36,7 +35,7 @@ import java.util.function.Function;
 final class PortGuard {
   private static final int MAX_PORTS = 16_384;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Bindings bindings;
   private final RuleReconciler reconciler;
   private final BindingUpdates updates;
@@ -47,7 +46,7 @@ final class PortGuard {
   /** The rules that each switch may have now, by descending priority. */
   private final Function<DatapathId, List<FlowEntry>> storedRules;
 
-  PortGuard(AppContext context) {
+  PortGuard(InternalContext context) {
     this.context = context;
     bindings = new Bindings(context);
     held = new HeldPackets(context);
@@ -118,7 +117,7 @@ final class PortGuard {
     if (!context.isEdge(port.connectPoint())) {
       return false;
     }
-    boolean isRejected = rule.purpose().kind() == Purpose.Kind.REJECTION;
+    boolean isRejected = !SenderRules.learns(rule);
     if (isRejected && muted.add(SenderRules.mute(rule, port.number()))) {
       from.installEphemeral(SenderRules.mute(rule, port.number()));
     }

@@ -5,9 +5,10 @@ import io.vantage.apps.policy.Findings;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +18,7 @@ import java.util.Optional;
  * server, or the first that a port uses.
  */
 @AutoService(App.class)
-public final class PortSecurity implements App {
+public final class PortSecurity implements InternalApp {
   static final String NAME = "port-security";
   private static final int MAX_LINES = 1000;
 
@@ -74,7 +75,7 @@ public final class PortSecurity implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     PortGuard guard = new PortGuard(context);
     context.configure(
         Settings.DEFAULT, settings -> guard.configure(Settings.parse(settings.bindings)));

@@ -234,11 +234,20 @@ record SenderRules(SwitchInfo sw) {
    * A frame with metadata has been checked before, and has returned from another table or from the
    * controller.
    */
+  /** Returns whether a rule shows the controller a sender that the port may still learn. */
+  static boolean learns(FlowRule rule) {
+    return rule.priority() == priorityOf(Level.LEARN);
+  }
+
+  private static int priorityOf(Level level) {
+    return TableLayout.PORT_SECURITY_PRIORITY + 2 * level.ordinal();
+  }
+
   private FlowRule.Builder rule(Level level, Match match, Purpose purpose) {
     return DesiredRules.rule(
         sw,
         Stage.ACCESS,
-        TableLayout.PORT_SECURITY_PRIORITY + 2 * level.ordinal(),
+        priorityOf(level),
         match.and(IS_CHECKED.is(0), Field.METADATA.is(0)),
         purpose);
   }

@@ -10,7 +10,8 @@ import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader.NeighbourAdvertisement;
 import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Switch;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import java.util.Optional;
  * <p>Handles each packet-in on the event loop of the switch that sent it, without a lock.
  */
 @AutoService(App.class)
-public final class ProxyArp implements App {
+public final class ProxyArp implements InternalApp {
 
   @Override
   public String name() {
@@ -36,14 +37,14 @@ public final class ProxyArp implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     Neighbours neighbours = new Neighbours(context);
     context.onPacketIn(
         PacketKind.ORDINARY, (packet, from) -> handle(packet, from, context, neighbours));
   }
 
   private static boolean handle(
-      PacketIn packet, Switch from, AppContext context, Neighbours neighbours) {
+      PacketIn packet, Switch from, InternalContext context, Neighbours neighbours) {
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     ConnectPoint ingress = packet.receivedAt();
     if (parsed.isEmpty() || !isAddressResolution(parsed.get()) || !context.isEdge(ingress)) {

@@ -2,7 +2,8 @@ package io.vantage.apps.reactive;
 
 import com.google.auto.service.AutoService;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 
 /**
  * Connects hosts in the classic way of OpenFlow: the first packet between two hosts goes to the
@@ -11,7 +12,7 @@ import io.vantage.northbound.AppContext;
  * network that should just work, use the app "forwarding".
  */
 @AutoService(App.class)
-public final class Reactive implements App {
+public final class Reactive implements InternalApp {
   public static final String NAME = "reactive";
 
   @Override
@@ -30,7 +31,7 @@ public final class Reactive implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     new ReactiveForwarder(context).start();
   }
 }

@@ -12,10 +12,10 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.RuleReconciler;
@@ -32,7 +32,7 @@ import java.util.Optional;
  */
 final class ReactiveForwarder {
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Neighbours neighbours;
   private final HeldPackets held;
 
@@ -44,7 +44,7 @@ final class ReactiveForwarder {
 
   private final LoadShedding shedding;
 
-  ReactiveForwarder(AppContext context) {
+  ReactiveForwarder(InternalContext context) {
     this.context = context;
     neighbours = new Neighbours(context);
     held = new HeldPackets(context);

@@ -15,7 +15,6 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.DesiredRules;
@@ -23,6 +22,7 @@ import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.FactPublisher;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.RuleSteps;
@@ -45,7 +45,7 @@ final class DistributedRouter implements RuleSteps {
   private static final Duration REBUILD_DELAY = Duration.ofMillis(50);
   private static final int MAX_NEEDS = 16_384;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final RuleReconciler reconciler;
   private final FactPublisher publisher;
   private final Facts<RuleLimit> ruleLimit;
@@ -65,7 +65,7 @@ final class DistributedRouter implements RuleSteps {
 
   private record Need(DatapathId dpid, InetAddress nextHop) {}
 
-  DistributedRouter(AppContext context) {
+  DistributedRouter(InternalContext context) {
     this.context = context;
     needs = new ExpiringSet<>(MAX_NEEDS, Duration.ofSeconds(5), context::nanoTime);
     dynamicRoutes = context.map(RouterApp.ROUTES_MAP, DynamicRoutes::encode, DynamicRoutes::decode);

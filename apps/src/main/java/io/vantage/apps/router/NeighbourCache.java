@@ -4,8 +4,8 @@ import com.google.common.net.InetAddresses;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PortRateLimiter;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 final class NeighbourCache {
   private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(30);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Supplier<RoutingTable> table;
   final AppMap<MacAddress> winners;
   private final PortRateLimiter rateLimiter;
@@ -34,7 +34,7 @@ final class NeighbourCache {
    */
   private Set<String> uncontested = Set.of();
 
-  NeighbourCache(AppContext context, Supplier<RoutingTable> table) {
+  NeighbourCache(InternalContext context, Supplier<RoutingTable> table) {
     this.context = context;
     this.table = table;
     winners = context.map("contested-addresses", MacAddress::toString, MacAddress::parse);

@@ -8,8 +8,8 @@ import io.vantage.model.Host;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.InternalContext;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class NextHopMonitor {
   /** The maximum number of broadcasts for unknown next hops in one round. */
   private static final int MAX_SEARCHES = 32;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final NeighbourCache neighbours;
   private final AppMap<String> silent;
 
@@ -61,7 +61,7 @@ public final class NextHopMonitor {
   /** For how many rounds each next hop has been cut off. Used on the app's thread only. */
   private final Map<InetAddress, Integer> roundsCutOff = new HashMap<>();
 
-  NextHopMonitor(AppContext context, NeighbourCache neighbours, Runnable onChange) {
+  NextHopMonitor(InternalContext context, NeighbourCache neighbours, Runnable onChange) {
     this.context = context;
     this.neighbours = neighbours;
     silent = context.map(SILENT, Function.identity(), Function.identity());

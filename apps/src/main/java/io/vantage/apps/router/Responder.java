@@ -16,8 +16,8 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.topology.HostKey;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
@@ -53,7 +53,7 @@ final class Responder {
   private static final int BURST_PER_PORT = 500;
   private static final Duration INTERVAL_PER_PORT = Duration.ofMillis(5);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Neighbours neighbours;
   private final PortRateLimiter rateLimiter;
   private final ExpiringSet<InetAddress> recentlyAsked;
@@ -71,7 +71,7 @@ final class Responder {
    *     discovery
    */
   Responder(
-      AppContext context,
+      InternalContext context,
       Supplier<RouterRules> rules,
       BiConsumer<DatapathId, InetAddress> onMiss,
       Consumer<InetAddress> onHeard) {

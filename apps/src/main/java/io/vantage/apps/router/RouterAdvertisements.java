@@ -14,7 +14,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
 import java.net.InetAddress;
@@ -50,12 +50,12 @@ final class RouterAdvertisements {
   private static final byte[] PREFIX_OPTION = {3, 4};
   private static final byte ON_LINK_AND_AUTONOMOUS = (byte) 0xc0;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final PortRateLimiter rateLimiter;
   private volatile List<Subnet> advertised = List.of();
   private NetworkView.Subscription solicitations = () -> {};
 
-  RouterAdvertisements(AppContext context) {
+  RouterAdvertisements(InternalContext context) {
     this.context = context;
     rateLimiter =
         new PortRateLimiter("router solicitations", 100, Duration.ofMillis(100), context::nanoTime);

@@ -12,8 +12,9 @@ import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Match;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +28,7 @@ import java.util.Set;
  * "forwarding" delivers it.
  */
 @AutoService(App.class)
-public final class RouterApp implements App {
+public final class RouterApp implements InternalApp {
   public static final String NAME = "router";
 
   /** The MAC address of all gateways. */
@@ -143,7 +144,7 @@ public final class RouterApp implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     new DistributedRouter(context).start();
   }
 }

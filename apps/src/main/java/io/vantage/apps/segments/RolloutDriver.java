@@ -7,12 +7,12 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.FactPublisher;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.RuleReconciler;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,7 +36,7 @@ final class RolloutDriver {
 
   private volatile Membership target = Membership.NONE;
   private final SegmentGuard guard;
-  private final AppContext context;
+  private final InternalContext context;
   private final RuleReconciler reconciler;
   private final RolloutStore store;
   private final FactPublisher facts;
@@ -47,7 +47,7 @@ final class RolloutDriver {
   private long appliedVersion;
   private boolean hasApplied;
 
-  RolloutDriver(AppContext context) {
+  RolloutDriver(InternalContext context) {
     this.context = context;
     guard = new SegmentGuard(context);
     facts = new FactPublisher(context);

@@ -4,8 +4,8 @@ import com.google.common.base.Splitter;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.InternalContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +65,7 @@ final class RolloutStore {
   private final AppMap<String> map;
   private Optional<Progress> lastRead = Optional.empty();
 
-  RolloutStore(AppContext context) {
+  RolloutStore(InternalContext context) {
     this.map = context.map(MAP, Function.identity(), Function.identity());
   }
 

@@ -12,7 +12,7 @@ import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
 import java.time.Duration;
@@ -35,11 +35,11 @@ final class SegmentGuard implements PacketInterceptor {
    */
   private static final int TEMPORARY_RULE_SECONDS = 2;
 
-  private final AppContext context;
+  private final InternalContext context;
   private volatile Phase phase = Phase.steady(Membership.NONE);
   private volatile long changedNanos;
 
-  SegmentGuard(AppContext context) {
+  SegmentGuard(InternalContext context) {
     this.context = context;
   }
 

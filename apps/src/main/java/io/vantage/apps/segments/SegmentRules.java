@@ -19,8 +19,8 @@ import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.Egress;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalContext;
 import io.vantage.path.Paths;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,7 +79,7 @@ final class SegmentRules {
    * confirmed the previous one: the egress table, the groups that lead to it, and the rules that
    * tag frames. Until then, the ports and hosts of all segments are blocked.
    */
-  DesiredRules desiredRules(AppContext context, Topology topology) {
+  DesiredRules desiredRules(InternalContext context, Topology topology) {
     if (!sw.hasOvsExtensions()) {
       return Policy.block(sw, Stage.SEGMENTS, Segments.NAME);
     }

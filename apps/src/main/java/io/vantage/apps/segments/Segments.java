@@ -5,9 +5,10 @@ import io.vantage.apps.policy.Findings;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +20,7 @@ import java.util.Optional;
  * phases of a {@link Rollout}.
  */
 @AutoService(App.class)
-public final class Segments implements App {
+public final class Segments implements InternalApp {
   public static final String NAME = "segments";
 
   /**
@@ -68,7 +69,7 @@ public final class Segments implements App {
   }
 
   @Override
-  public void start(AppContext context) {
+  public void start(InternalContext context) {
     new RolloutDriver(context).start();
   }
 }

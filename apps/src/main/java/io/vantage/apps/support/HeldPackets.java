@@ -5,9 +5,9 @@ import com.google.common.collect.Multiset;
 import io.vantage.apps.facts.VlanChange;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.packet.PacketIn;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.Facts;
+import io.vantage.northbound.InternalContext;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Queue;
@@ -37,7 +37,7 @@ public final class HeldPackets {
   /** One port can take at most half of the room. */
   private static final int MAX_PER_PORT = MAX_HELD / 2;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Queue<Held> held = new LinkedBlockingQueue<>(MAX_HELD);
   private final Multiset<ConnectPoint> countByPort = ConcurrentHashMultiset.create();
   private final CoalescingTask retryTask;
@@ -56,7 +56,7 @@ public final class HeldPackets {
 
   private record Held(PacketIn packet, Attempt attempt, long sinceNanos) {}
 
-  public HeldPackets(AppContext context) {
+  public HeldPackets(InternalContext context) {
     this.context = context;
     this.vlanChanges = new Facts<>(context, VlanChange.class);
     this.retryTask = new CoalescingTask(context, RETRY_INTERVAL, this::retry);

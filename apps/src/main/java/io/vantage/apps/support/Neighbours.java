@@ -15,8 +15,8 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Paths;
 import java.net.Inet4Address;
@@ -41,7 +41,7 @@ public final class Neighbours {
   private static final int MAX_RECENT_PROBES = 16_384;
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final ExpiringSet<ProbeKey> recentProbes;
 
   /**
@@ -51,7 +51,7 @@ public final class Neighbours {
    */
   private record ProbeKey(MacAddress mac, ConnectPoint port, boolean isV4) {}
 
-  public Neighbours(AppContext context) {
+  public Neighbours(InternalContext context) {
     this.context = context;
     this.recentProbes = new ExpiringSet<>(MAX_RECENT_PROBES, PROBE_INTERVAL, context::nanoTime);
   }

@@ -10,8 +10,8 @@ import io.vantage.model.rule.FailureCause;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import java.util.HashSet;
 import java.util.Set;
@@ -33,7 +33,7 @@ public final class RuleDemand implements Input {
   /** Spoofed addresses at one port must not cost the other hosts their rules. */
   private static final int MAX_HOSTS_PER_PORT = 256;
 
-  private final AppContext context;
+  private final InternalContext context;
   private final IntSupplier limit;
   private final Set<DatapathId> switchesWithNeeds = ConcurrentHashMap.newKeySet();
   private final Set<DatapathId> fullSwitches = ConcurrentHashMap.newKeySet();
@@ -46,13 +46,13 @@ public final class RuleDemand implements Input {
    *
    * @param limit returns the value of the {@link io.vantage.apps.facts.RuleLimit}
    */
-  public RuleDemand(AppContext context, IntSupplier limit) {
+  public RuleDemand(InternalContext context, IntSupplier limit) {
     this.context = context;
     this.limit = limit;
   }
 
   @Override
-  public void watch(AppContext app, Recomputation rules) {
+  public void watch(InternalContext app, Recomputation rules) {
     app.onEvent(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.SwitchChanged changed

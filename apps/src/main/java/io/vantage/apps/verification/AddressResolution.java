@@ -127,7 +127,7 @@ public final class AddressResolution {
         mayBeAnswered = true;
         return;
       }
-      FlowRule last = Iterables.getLast(inSwitch.rules());
+      FlowRule last = inSwitch.decidingRule();
       // A frame may pass a port twice, once on the tree and once on a detour.
       if (Collections.frequency(copy.hops, in) > 2) {
         loop = Optional.of(blame(copy, last, " floods it in a loop"));
@@ -174,7 +174,9 @@ public final class AddressResolution {
     }
 
     private Trace blame(Copy copy, FlowRule rule, String effect) {
-      Trace.Step step = new Trace.Step(Iterables.getLast(copy.hops), rule, List.of(), List.of());
+      Trace.Step step =
+          new Trace.Step(
+              Iterables.getLast(copy.hops), rule, List.of(), List.of(), Optional.empty());
       return new Trace(
           Trace.Outcome.DENIED,
           RuleTables.name(rule) + effect,

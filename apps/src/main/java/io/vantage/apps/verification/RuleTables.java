@@ -11,6 +11,8 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Purpose;
 import io.vantage.model.text.MatchText;
+import io.vantage.network.AppTables;
+import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import java.util.Comparator;
@@ -33,6 +35,7 @@ final class RuleTables {
   private final NetworkView view;
   private final Map<Integer, List<FlowRule>> tables;
   private final List<FlowEntry> refused;
+  private final Map<Integer, String> appTables;
 
   /**
    * Sorts the rules of a switch into tables.
@@ -41,6 +44,7 @@ final class RuleTables {
    */
   RuleTables(NetworkView view, DatapathId dpid, Function<Egress, Stream<FlowRule>> rules) {
     this.view = view;
+    this.appTables = AppTables.all(view);
     this.egress = Egress.of(view, dpid);
     this.tables =
         rules
@@ -61,14 +65,18 @@ final class RuleTables {
   }
 
   /**
-   * Returns a rule as its app requested it, before the controller adapted it to the switch. If no
-   * app has requested the rule, it is returned without an owner.
+   * Returns a rule as its app requested it, before the controller adapted it to the switch. A rule
+   * that is not stored has no owner, unless it is in an app's table.
    */
   FlowRule originalRule(FlowRule rule) {
     return view.flow(rule.key())
         .map(FlowEntry::rule)
         .filter(desired -> hasSameInstructions(egress.apply(desired), rule))
-        .orElseGet(rule::withoutOwner);
+        .orElseGet(
+            () ->
+                Composition.undo(rule).withoutOwner().toBuilder()
+                    .owner(appTables.getOrDefault(rule.table(), ""))
+                    .build());
   }
 
   private static boolean hasSameInstructions(FlowRule one, FlowRule other) {
@@ -112,7 +120,7 @@ final class RuleTables {
                         || !other.owner().equals(rule.owner()))
             .limit(MAX_SHADOWED)
             .toList();
-    return Optional.of(new Step(at, rule, shadowed, rejectedEarlier));
+    return Optional.of(new Step(at, rule, shadowed, rejectedEarlier, Optional.empty()));
   }
 
   static boolean isPlumbing(FlowRule rule) {

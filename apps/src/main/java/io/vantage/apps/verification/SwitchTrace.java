@@ -2,6 +2,8 @@ package io.vantage.apps.verification;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.IpPrefix;
@@ -9,6 +11,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
@@ -20,6 +23,7 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.network.Composition;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import java.net.InetAddress;
@@ -45,6 +49,19 @@ public record SwitchTrace(List<FlowRule> rules, List<Output> outputs, Optional<S
    * @param port the port, which may be {@link PortNumbers#CONTROLLER}
    */
   public record Output(int port, PacketFields packet) {}
+
+  /**
+   * Returns the rule that ends the packet's way. Further apps may still count the packet after it.
+   */
+  FlowRule decidingRule() {
+    List<FlowRule> ending =
+        Lists.reverse(rules).stream().filter(rule -> rule.gotoTable().isEmpty()).toList();
+    return ending.stream()
+        .filter(
+            rule -> AppStage.isOwn(rule.table()) && rule.drops() && !Composition.isTableMiss(rule))
+        .findFirst()
+        .orElse(Iterables.getFirst(ending, Iterables.getLast(rules)));
+  }
 
   static SwitchTrace of(
       PacketTracer tracer, DatapathId dpid, RuleTables tables, PacketFields packet) {
@@ -126,13 +143,17 @@ public record SwitchTrace(List<FlowRule> rules, List<Output> outputs, Optional<S
     @Override
     public Optional<FlowRule> lookup(int table, PacketFields packet) {
       Optional<FlowRule> found = tables.matching(table, packet).findFirst();
-      found.ifPresent(
-          rule ->
-              rules.add(
-                  rule.toBuilder()
-                      .owner(ownerOf(rule))
-                      .purpose(tables.originalRule(rule).purpose())
-                      .build()));
+      found
+          .filter(rule -> !Composition.connectsApps(rule))
+          .ifPresent(
+              rule ->
+                  rules.add(
+                      Composition.includes(rule) && !tables.originalRule(rule).owner().isEmpty()
+                          ? tables.originalRule(rule)
+                          : rule.toBuilder()
+                              .owner(ownerOf(rule))
+                              .purpose(tables.originalRule(rule).purpose())
+                              .build()));
       if (found.isEmpty() && topology.switches().get(dpid).version() == OpenFlowVersion.OF_1_0) {
         outputs.add(new Output(PortNumbers.CONTROLLER, packet));
       }

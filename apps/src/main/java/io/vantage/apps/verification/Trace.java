@@ -46,9 +46,19 @@ public record Trace(
    * @param shadowed rules of the same or a lower priority that also match, and would do something
    *     else
    * @param refused rules that would have matched first if the switch had not rejected them
+   * @param overruledBy the app that drops or forwards the packet, although this rule would forward
+   *     it
    */
   public record Step(
-      ConnectPoint at, FlowRule rule, List<FlowRule> shadowed, List<FlowEntry> refused) {
+      ConnectPoint at,
+      FlowRule rule,
+      List<FlowRule> shadowed,
+      List<FlowEntry> refused,
+      Optional<String> overruledBy) {
+    Step overruledBy(String app) {
+      return new Step(at, rule, shadowed, refused, Optional.of(app));
+    }
+
     /**
      * Returns a note for the user if a rule of the same priority also matches, because the switch
      * may then choose either (OpenFlow 1.3, section 5.3).

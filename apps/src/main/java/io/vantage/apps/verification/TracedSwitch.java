@@ -12,6 +12,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
@@ -24,6 +25,7 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.topology.HostKey;
@@ -31,7 +33,9 @@ import io.vantage.network.topology.Topology;
 import io.vantage.northbound.PacketKind;
 import io.vantage.path.Path;
 import io.vantage.path.Paths;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +58,12 @@ final class TracedSwitch implements Pipeline.Tables {
   /** Describes the rule or app that has forwarded the frame, for messages. */
   private String sender = "";
 
+  /** The first app that drops the frame. */
+  private Optional<String> dropper = Optional.empty();
+
+  /** The positions of the steps whose rules wait to forward the frame. The last one wins. */
+  private final Deque<Integer> forwardingSteps = new ArrayDeque<>();
+
   TracedSwitch(Traversal traversal, ConnectPoint in) {
     this.tracer = traversal.tracer;
     this.topology = tracer.topology;
@@ -73,7 +83,7 @@ final class TracedSwitch implements Pipeline.Tables {
             .map(tables::originalRule)
             .anyMatch(RuleTables::isPlumbing)) {
       // Of all flooded copies, only the one that a forwarding app would deliver matters.
-      return Optional.of(FlowRule.on(id).output(PortNumbers.CONTROLLER).build());
+      return Optional.of(FlowRule.on(id).table(0).output(PortNumbers.CONTROLLER).build());
     }
     // A requested packet continues unless its app claims it, which a trace cannot know.
     Optional<FlowRule> matched =
@@ -81,25 +91,63 @@ final class TracedSwitch implements Pipeline.Tables {
             .matching(table, packet)
             .filter(rule -> tables.originalRule(rule).cookie() != PacketKind.REQUEST_COOKIE)
             .findFirst();
-    if (matched.isEmpty()) {
+    if (AppStage.combines(table)) {
+      return lookupBetweenApps(table, packet, matched);
+    } else if (matched.isEmpty()) {
       traversal.end(Outcome.DENIED, "no rule matches in table " + table + " of switch " + id);
-      return Optional.of(FlowRule.on(id).output(PortNumbers.CONTROLLER).build())
+      return Optional.of(FlowRule.on(id).table(0).output(PortNumbers.CONTROLLER).build())
           .filter(miss -> topology.switches().get(id).version() == OpenFlowVersion.OF_1_0);
     }
     FlowRule rule = matched.get();
+    noteRequest(table, packet, matched);
+    FlowRule original = tables.originalRule(rule);
+    Optional<Trace.Step> step = tables.step(in, rule, packet);
+    step.ifPresent(traversal.steps::add);
+    if (original.gotoTable().isEmpty()
+        && dropper.isEmpty()
+        && !(Composition.asks(original) && rule.allows())) {
+      traversal.end(Outcome.DENIED, tables.dropReason(rule));
+      sender = packet.meets(Egress.LEAVING) ? sender : RuleTables.name(original);
+    }
+    if (Composition.includes(original) && original.drops() && !Composition.isTableMiss(original)) {
+      dropper = dropper.or(() -> Optional.of(original.owner()));
+    } else if (Composition.includes(original)
+        && Composition.forwards(original)
+        && step.isPresent()) {
+      forwardingSteps.add(traversal.steps.size() - 1);
+    }
+    boolean onlyCopies =
+        Egress.sendsCopies(original)
+            || (original.cookie() == PacketKind.COPY_COOKIE && rule.gotoTable().isPresent());
+    int copies = AppStage.isOwn(table) ? Composition.copies(original) : 0;
+    return Optional.of(
+        rule.toBuilder()
+            .actions(
+                onlyCopies
+                    ? List.of()
+                    : rule.actions()
+                        .subList(Math.min(copies, rule.actions().size()), rule.actions().size()))
+            .build());
+  }
+
+  private void noteRequest(int table, PacketFields packet, Optional<FlowRule> matched) {
     if (!tables.matching(table, packet).findFirst().equals(matched)) {
       traversal.doubt = ", unless an app drops it. One has requested it at " + in;
     }
-    tables.step(in, rule, packet).ifPresent(traversal.steps::add);
-    if (rule.gotoTable().isEmpty()) {
-      traversal.end(Outcome.DENIED, tables.dropReason(rule));
-      sender = packet.meets(Egress.LEAVING) ? sender : RuleTables.name(tables.originalRule(rule));
+  }
+
+  /** The rules that combine the apps are no steps, but their verdict shows in those of the apps. */
+  private Optional<FlowRule> lookupBetweenApps(
+      int table, PacketFields packet, Optional<FlowRule> matched) {
+    noteRequest(table, packet, matched);
+    if (table == AppStage.VERDICT.number() && !forwardingSteps.isEmpty()) {
+      String winner =
+          dropper.orElseGet(() -> traversal.steps.get(forwardingSteps.removeLast()).rule().owner());
+      forwardingSteps.forEach(
+          index -> traversal.steps.set(index, traversal.steps.get(index).overruledBy(winner)));
+      forwardingSteps.clear();
     }
-    boolean onlyCopies =
-        Egress.sendsCopies(tables.originalRule(rule))
-            || (tables.originalRule(rule).cookie() == PacketKind.COPY_COOKIE
-                && rule.gotoTable().isPresent());
-    return Optional.of(onlyCopies ? rule.toBuilder().actions().build() : rule);
+    return matched;
   }
 
   @Override

@@ -277,7 +277,7 @@ class AclTest {
     record Older() {}
     fabric.addSwitch(1, 1);
     fabric.configure(acl, new Older());
-    FlowRule rule = FlowRule.on(at(1, 1).dpid()).priority(7).owner(acl.name()).build();
+    FlowRule rule = FlowRule.on(at(1, 1).dpid()).table(0).priority(7).owner(acl.name()).build();
     NetworkCommands.addFlows(List.of(rule)).forEach(fabric.network()::apply);
 
     fabric.advance(Duration.ofMinutes(1));

@@ -144,7 +144,11 @@ class ForwardingTest {
     List<FakeHost> hosts = fabric.linear(3);
     FakeHost sender = hosts.get(0);
     FlowRule drop =
-        FlowRule.on(at(2, 1).dpid()).priority(200).match(Field.ETH_SRC.is(sender.mac())).build();
+        FlowRule.on(at(2, 1).dpid())
+            .table(0)
+            .priority(200)
+            .match(Field.ETH_SRC.is(sender.mac()))
+            .build();
     fabric.network().apply(new NetworkCommand.AddFlows(drop.dpid(), List.of(drop)));
     fabric.rest();
 

@@ -20,7 +20,8 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,14 +35,14 @@ class LinkChangesTest {
 
   private final AtomicInteger requested = new AtomicInteger();
   private final App counter =
-      new App() {
+      new InternalApp() {
         @Override
         public String name() {
           return "counter";
         }
 
         @Override
-        public void start(AppContext context) {
+        public void start(InternalContext context) {
           context.onPacketIn(
               Match.of(Field.ETH_TYPE.is(0x88b6)),
               (packet, from) -> requested.incrementAndGet() < 0);

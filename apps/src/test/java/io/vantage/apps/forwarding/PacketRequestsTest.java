@@ -14,25 +14,26 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An app asks for packets for which the app "forwarding" has rules. */
-class PacketRequestsTest {
+class ComposerTest {
   private final List<ConnectPoint> seenAt = new ArrayList<>();
   private boolean claims;
   private final App watcher =
-      new App() {
+      new InternalApp() {
         @Override
         public String name() {
           return "watcher";
         }
 
         @Override
-        public void start(AppContext context) {
+        public void start(InternalContext context) {
           context.onPacketIn(
               Match.of(MatchField.IPV4, MatchField.UDP, Field.UDP_DST.is(53)),
               (packet, from) -> seenAt.add(packet.receivedAt()) && claims);

@@ -14,7 +14,8 @@ import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -133,14 +134,14 @@ class UnknownReceiversTest {
   void shouldOfferTheFramesToAnAppThatHandlesUnmatchedPackets() {
     List<ConnectPoint> seenAt = new ArrayList<>();
     App app =
-        new App() {
+        new InternalApp() {
           @Override
           public String name() {
             return "claims-the-second";
           }
 
           @Override
-          public void start(AppContext context) {
+          public void start(InternalContext context) {
             context.onPacketIn(
                 (packet, from) -> seenAt.add(packet.receivedAt()) && seenAt.size() == 2);
           }

@@ -156,6 +156,7 @@ class FragmentsTest {
     build(OpenFlowVersion.OF_1_0);
     FlowRule denial =
         FlowRule.on(client.location().dpid())
+            .table(0)
             .match(MatchText.parse("udp,udp_dst=5000"))
             .owner("cli")
             .build();

@@ -15,9 +15,9 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.ReportFlows;
-import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.path.Constraints;
 import io.vantage.path.TestConstraints;
 import java.util.List;
@@ -28,18 +28,18 @@ import org.junit.jupiter.api.Test;
 
 /** On a ring of four switches, which confirm rules only when told. */
 class InstallationTest {
-  private final AtomicReference<AppContext> context = new AtomicReference<>();
+  private final AtomicReference<InternalContext> context = new AtomicReference<>();
 
   private final Fabric fabric =
       new Fabric(
-          new App() {
+          new InternalApp() {
             @Override
             public String name() {
               return Intent.OWNER;
             }
 
             @Override
-            public void start(AppContext given) {
+            public void start(InternalContext given) {
               context.set(given);
             }
           });

@@ -436,6 +436,7 @@ class IntentsTest {
     FlowRule mine = fabric.rules(2).iterator().next();
     FlowRule stray =
         FlowRule.on(new DatapathId(5))
+            .table(0)
             .match(Field.IN_PORT.is(1))
             .cookie(77)
             .owner(Intent.OWNER)

@@ -101,7 +101,7 @@ class FindingsTest {
 
   @Test
   void shouldWarnOfRulesThatForwardBeforeAPolicyApplies() {
-    FlowRule rule = FlowRule.on(at(1, 1).dpid()).output(2).owner("cli").build();
+    FlowRule rule = FlowRule.on(at(1, 1).dpid()).table(0).output(2).owner("cli").build();
     fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
 
     assertThat(check("limits", "proto=udp kbps=1")).contains("rules of cli on switch 1 forward");
@@ -112,6 +112,7 @@ class FindingsTest {
   void shouldNotWarnOfARuleThatForwardsOnlyArpPastTheFirewall() {
     FlowRule rule =
         FlowRule.on(at(1, 1).dpid())
+            .table(0)
             .priority(32_768)
             .match(MatchField.ARP)
             .output(2)

@@ -12,7 +12,8 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
@@ -33,14 +34,14 @@ class TrafficSelectorTest {
   private static List<String> matches(String line, boolean exactly) {
     AtomicReference<NamedHosts> hosts = new AtomicReference<>();
     App app =
-        new App() {
+        new InternalApp() {
           @Override
           public String name() {
             return "test";
           }
 
           @Override
-          public void start(AppContext context) {
+          public void start(InternalContext context) {
             hosts.set(new NamedHosts(context));
           }
         };

@@ -19,8 +19,8 @@ import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
-import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
 import java.net.InetAddress;
@@ -208,14 +208,14 @@ class NeighboursTest {
   }
 
   /** Fails on every frame that is to leave, also on questions to hosts. */
-  private static final class Faulty implements App, PacketInterceptor {
+  private static final class Faulty implements InternalApp, PacketInterceptor {
     @Override
     public String name() {
       return "faulty";
     }
 
     @Override
-    public void start(AppContext context) {
+    public void start(InternalContext context) {
       context.intercept(this);
     }
 

@@ -47,7 +47,7 @@ class PacketTracerTest {
   }
 
   private static FlowRule.Builder on(long dpid) {
-    return FlowRule.on(new DatapathId(dpid)).match(MatchField.IPV4).owner("user");
+    return FlowRule.on(new DatapathId(dpid)).table(0).match(MatchField.IPV4).owner("user");
   }
 
   private void add(FlowRule.Builder builder) {

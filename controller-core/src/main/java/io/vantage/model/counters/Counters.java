@@ -1,5 +1,6 @@
 package io.vantage.model.counters;
 
+import io.vantage.annotation.PublicApi;
 import java.time.Instant;
 import java.util.List;
 
@@ -10,6 +11,7 @@ import java.util.List;
  * @param time when the switch's reply arrived
  * @param <T> the counters of one rule, port, table, group or meter
  */
+@PublicApi
 public record Counters<T>(Instant time, List<T> items) {
   public Counters {
     items = List.copyOf(items);

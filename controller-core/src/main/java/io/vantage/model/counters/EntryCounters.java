@@ -1,5 +1,6 @@
 package io.vantage.model.counters;
 
+import io.vantage.annotation.PublicApi;
 import java.util.List;
 
 /**
@@ -9,6 +10,7 @@ import java.util.List;
  * @param parts the traffic that each bucket of a group has taken, or each band of a meter has
  *     dropped
  */
+@PublicApi
 public record EntryCounters(int id, Count total, List<Count> parts) {
   /** An amount of traffic. */
   public record Count(long packets, long bytes) {}

@@ -1,5 +1,6 @@
 package io.vantage.model.counters;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.rule.FlowRule;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * @param unknownActions the instructions and actions that are missing for the same reason, such as
  *     {@code experimenter action}
  */
+@PublicApi
 public record FlowCounters(
     FlowRule rule,
     long packets,

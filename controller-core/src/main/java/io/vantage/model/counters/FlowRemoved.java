@@ -1,5 +1,6 @@
 package io.vantage.model.counters;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.rule.FlowKey;
 
 /**
@@ -7,6 +8,7 @@ import io.vantage.model.rule.FlowKey;
  *
  * @param flow the rule with its final counters. The switch does not report its actions.
  */
+@PublicApi
 public record FlowRemoved(FlowCounters flow, Reason reason) {
 
   /** Why the switch removed the rule. The constants are in the order of their OpenFlow numbers. */

@@ -1,5 +1,7 @@
 package io.vantage.model.counters;
 
+import io.vantage.annotation.PublicApi;
+
 /**
  * The counters of a flow table (OpenFlow 1.3, section A.3.5.4).
  *
@@ -7,4 +9,5 @@ package io.vantage.model.counters;
  * @param lookups the number of packets that were looked up in it
  * @param matches the number of those packets that matched a rule
  */
+@PublicApi
 public record TableCounters(int table, long rules, long lookups, long matches) {}

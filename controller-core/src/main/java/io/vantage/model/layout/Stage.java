@@ -27,7 +27,10 @@ public enum Stage {
    * #SEGMENTS}, because it sends packets directly to that host.
    */
   SERVICES("balancer"),
-  /** Holds the rules with which users and their apps forward packets, and those of intents. */
+  /**
+   * Holds the rules with which operators and intents forward packets. It also stands for the
+   * {@linkplain AppStage tables of apps}, which a packet passes before it leaves this stage.
+   */
   FORWARDING("users"),
   /** Sends the controller a copy of a frame whose sender is new, has moved or has a new address. */
   SOURCES("forwarding"),
@@ -59,8 +62,8 @@ public enum Stage {
    */
   RECEIVERS("acl"),
   /**
-   * The first of the tables for a user's own pipeline. They end before the last table of the
-   * switch, which is the egress table of the segments.
+   * The first of the tables that no built-in app uses. {@link AppStage} takes some of them, and the
+   * last table of the switch is the egress table of the segments.
    */
   EXTERNAL("users");
 

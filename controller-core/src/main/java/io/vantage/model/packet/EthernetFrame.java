@@ -1,5 +1,6 @@
 package io.vantage.model.packet;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.TransportHeader.NeighbourAdvertisement;
 import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param ethType type of the payload, after VLAN tags
  * @param payloadOffset offset of the payload in the frame
  */
+@PublicApi
 public record EthernetFrame(
     MacAddress dst, MacAddress src, int vlan, int ethType, int payloadOffset, Payload payload) {
   public static final int ARP = 0x0806;

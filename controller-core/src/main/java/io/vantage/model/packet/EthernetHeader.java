@@ -1,5 +1,6 @@
 package io.vantage.model.packet;
 
+import io.vantage.annotation.PublicApi;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -8,6 +9,7 @@ import java.nio.ByteOrder;
  * Reads an Ethernet header in place, without allocating. It is meant for handlers that see every
  * packet.
  */
+@PublicApi
 public final class EthernetHeader {
   /** The length of an untagged header. Most methods need a frame of at least this length. */
   public static final int LENGTH = 14;

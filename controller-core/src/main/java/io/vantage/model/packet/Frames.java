@@ -1,6 +1,7 @@
 package io.vantage.model.packet;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.rule.Field;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * Builds the frames that the controller itself sends. Frames shorter than 60 bytes are padded, as
  * Ethernet requires.
  */
+@PublicApi
 public final class Frames {
   /** The controller's own MAC address, from which it probes hosts. */
   public static final MacAddress CONTROLLER = MacAddress.parse("02:56:4e:54:47:48");

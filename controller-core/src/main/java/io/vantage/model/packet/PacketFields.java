@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Shorts;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Field.Protocol;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  * payload. An IPv6 fragment other than the first has the IP protocol 44 (fragment header). A
  * truncated header has no fields.
  */
+@PublicApi
 public final class PacketFields {
 
   private static final List<Field> FIELDS = List.of(Field.values());

@@ -1,5 +1,6 @@
 package io.vantage.model.packet;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Match;
@@ -17,6 +18,7 @@ import io.vantage.model.rule.Match;
  * @param data the frame, starting with its Ethernet header. It must not be modified.
  */
 // The array is not copied, for speed.
+@PublicApi
 public record PacketIn(
     DatapathId dpid,
     int inPort,

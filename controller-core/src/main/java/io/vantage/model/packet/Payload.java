@@ -1,9 +1,11 @@
 package io.vantage.model.packet;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.MacAddress;
 import java.net.InetAddress;
 
 /** The payload of an Ethernet frame. */
+@PublicApi
 public sealed interface Payload {
   /**
    * ARP for IPv4 over Ethernet (RFC 826).

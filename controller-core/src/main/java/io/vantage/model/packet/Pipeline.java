@@ -7,7 +7,9 @@ import io.vantage.model.rule.FieldSlice;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import java.math.BigInteger;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -72,6 +74,7 @@ public final class Pipeline {
   }
 
   private final Tables tables;
+  private final Deque<Long> stack = new ArrayDeque<>(0);
   private PacketFields packet;
   private List<Action> actionSet = List.of();
   private Optional<FlowRule> rule = Optional.empty();
@@ -79,6 +82,9 @@ public final class Pipeline {
   private int steps;
   private boolean dropped;
   private boolean hasExited;
+
+  /** Open vSwitch still credits such a packet to the later rules, but sends it nowhere. */
+  private boolean exceedsRate;
 
   /**
    * Creates the pipeline for one frame.
@@ -120,7 +126,10 @@ public final class Pipeline {
     Optional<FlowRule> found = mayContinue() ? tables.lookup(table, key) : Optional.empty();
     if (found.isPresent()) {
       rule = found;
-      found.get().meter().ifPresent(meter -> dropped = !tables.admits(meter, packet.frame()));
+      found
+          .get()
+          .meter()
+          .ifPresent(meter -> exceedsRate = exceedsRate || !tables.admits(meter, packet.frame()));
       if (execute(found.get().actions())) {
         found.get().gotoTable().ifPresent(next -> lookup(next, packet));
       }
@@ -163,6 +172,10 @@ public final class Pipeline {
       resubmit(resubmit);
     } else if (action instanceof Action.Conntrack conntrack) {
       track(conntrack);
+    } else if (action instanceof Action.Push push) {
+      stack.push(packet.low(push.register()));
+    } else if (action instanceof Action.Pop pop) {
+      packet = stack.isEmpty() ? packet : packet.with(pop.register().is(stack.pop()));
     } else if (action instanceof Action.Exit) {
       hasExited = true;
     } else if (action instanceof Action.ClearActions) {
@@ -260,7 +273,7 @@ public final class Pipeline {
   }
 
   private void track(Action.Conntrack action) {
-    Optional<PacketFields> tracked = tables.track(action, packet);
+    Optional<PacketFields> tracked = exceedsRate ? Optional.empty() : tables.track(action, packet);
     List<Action> inheritedSet = actionSet;
     if (tracked.isPresent() && action.table().isPresent()) {
       onCopy(
@@ -276,6 +289,9 @@ public final class Pipeline {
   }
 
   private void output(int port) {
+    if (exceedsRate) {
+      return;
+    }
     switch (port) {
       case PortNumbers.IN_PORT -> tables.transmit(packet.inPort(), packet);
       case PortNumbers.TABLE -> resubmit(new Action.Resubmit(0));

@@ -1,10 +1,12 @@
 package io.vantage.model.packet;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.MacAddress;
 import java.net.InetAddress;
 import java.util.Optional;
 
 /** The header that follows the IP header. */
+@PublicApi
 public sealed interface TransportHeader {
   /** The source and destination ports of TCP or UDP. */
   record Ports(int src, int dst) implements TransportHeader {}

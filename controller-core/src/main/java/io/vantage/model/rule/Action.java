@@ -2,6 +2,7 @@ package io.vantage.model.rule;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.PortNumbers;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.OptionalInt;
  * <p>As in {@code ovs-ofctl}, the actions of a rule may end with three instructions, in this order:
  * {@link ClearActions}, {@link WriteActions} and {@link WriteMetadata}.
  */
+@PublicApi
 public sealed interface Action {
   /**
    * Sends the packet out of a port. See {@link PortNumbers} for the reserved ports.
@@ -175,6 +177,12 @@ public sealed interface Action {
     }
   }
 
+  /** Puts the value of a register on the packet's stack. */
+  record Push(Field register) implements Action {}
+
+  /** Takes the top value from the packet's stack, and writes it to a register. */
+  record Pop(Field register) implements Action {}
+
   /**
    * Sends the packet through the switch's connection tracker.
    *
@@ -239,12 +247,14 @@ public sealed interface Action {
         || this instanceof WriteMetadata;
   }
 
-  /** Returns the field that this action overwrites, if it is a set-field, load or move. */
+  /** Returns the field that this action overwrites, if it is a set-field, load, move or pop. */
   default Optional<Field> writtenField() {
     if (this instanceof SetField set) {
       return Optional.of(set.field().field());
     } else if (this instanceof Load load) {
       return Optional.of(load.to().field());
+    } else if (this instanceof Pop pop) {
+      return Optional.of(pop.register());
     }
     return this instanceof Move move ? Optional.of(move.to().field()) : Optional.empty();
   }

@@ -1,9 +1,12 @@
 package io.vantage.model.rule;
 
+import io.vantage.annotation.PublicApi;
+
 /**
  * A flow rule, group or meter that the cluster wants a switch to have (a desired entry), with its
  * state on that switch. See {@link FlowEntry}.
  */
+@PublicApi
 public interface DesiredEntry {
   FlowState state();
 

@@ -13,6 +13,7 @@ import static io.vantage.model.rule.FieldSyntax.VLAN;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import java.net.InetAddress;
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  *   <li>the field's layout in OpenFlow 1.0, if it has one
  * </ol>
  */
+@PublicApi
 public enum Field {
   IN_PORT("in_port in_port_oxm", 0, -1, 32, PORT, Protocol.NONE, 0, of10(0, 4, 2, 0)),
   IN_PHY_PORT("in_phy_port", 1, -1, 32, PORT, Protocol.NONE, 0),

@@ -2,6 +2,7 @@ package io.vantage.model.rule;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.annotation.PublicApi;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
  *
  * @param offset the position of the first bit, where 0 is the least significant one
  */
+@PublicApi
 public record FieldSlice(Field field, int offset, int bits) {
 
   public FieldSlice {

@@ -1,5 +1,7 @@
 package io.vantage.model.rule;
 
+import io.vantage.annotation.PublicApi;
+
 /**
  * A flow rule that the cluster wants a switch to have (a desired rule), and its state on that
  * switch.
@@ -10,6 +12,7 @@ package io.vantage.model.rule;
  * @param revision the number of the last change to the desired rule, counted per partition. A
  *     confirmation applies only to the revision that was sent.
  */
+@PublicApi
 public record FlowEntry(
     FlowRule rule, FlowState state, FailureCause cause, String reason, long revision)
     implements DesiredEntry {}

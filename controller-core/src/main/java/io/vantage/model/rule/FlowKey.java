@@ -1,10 +1,12 @@
 package io.vantage.model.rule;
 
 import com.google.common.collect.Comparators;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import java.util.Comparator;
 
 /** Identifies a flow rule. A switch holds at most one rule per key (OpenFlow 1.3, section 6.4). */
+@PublicApi
 public record FlowKey(DatapathId dpid, int table, int priority, Match match)
     implements DesiredKey, Comparable<FlowKey> {
   private static final Comparator<MatchField> FIELDS =

@@ -2,7 +2,10 @@ package io.vantage.model.rule;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
+import io.vantage.model.layout.AppStage;
+import io.vantage.model.layout.Stage;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -24,6 +27,7 @@ import java.util.stream.Stream;
  * @param owner the name of the app or user that requested the rule
  * @param purpose why the rule exists. Changing only this does not touch the switch
  */
+@PublicApi
 public record FlowRule(
     DatapathId dpid,
     int table,
@@ -37,6 +41,11 @@ public record FlowRule(
     int hardTimeoutSeconds,
     String owner,
     Purpose purpose) {
+  /**
+   * The value of {@link #gotoTable} in a rule that {@linkplain Builder#allow allows} its packets.
+   */
+  public static final int ALLOW = AppStage.NEXT_APP.number();
+
   public FlowRule {
     check("table", table, 254);
     check("priority", priority, 0xffff);
@@ -99,6 +108,11 @@ public record FlowRule(
     return actions.isEmpty() && gotoTable.isEmpty();
   }
 
+  /** Returns whether the rule lets its packets go on to the other apps. */
+  public boolean allows() {
+    return gotoTable.orElse(0) == ALLOW;
+  }
+
   /** Returns a builder that starts with the values of this rule. */
   public Builder toBuilder() {
     Builder same = on(dpid).table(table).priority(priority).match(match).actions(actions);
@@ -108,7 +122,10 @@ public record FlowRule(
     return same.cookie(cookie).owner(owner).purpose(purpose);
   }
 
-  /** Returns a builder for a rule in table 0 with priority 100 that drops every packet. */
+  /**
+   * Returns a builder for a rule with priority 100 that drops every packet. An app's rule goes into
+   * the app's own table, unless it names another one.
+   */
   public static Builder on(DatapathId dpid) {
     return new Builder(dpid);
   }
@@ -116,7 +133,7 @@ public record FlowRule(
   /** Builds a flow rule. Not thread-safe. */
   public static final class Builder {
     private final DatapathId dpid;
-    private int table;
+    private int table = Stage.FORWARDING.ordinal();
     private int priority = 100;
     private Match match = Match.ANY;
     private List<Action> actions = List.of();
@@ -166,6 +183,25 @@ public record FlowRule(
       return actions(new Action.Output(port));
     }
 
+    /** Drops the packets, whatever other apps would do with them. */
+    public Builder drop() {
+      gotoTable = OptionalInt.empty();
+      return actions();
+    }
+
+    /**
+     * Lets the packets go on, unless another app drops them. Use it for an exception to your own
+     * drop rule. If the rule also has outputs, they get copies.
+     */
+    public Builder allow() {
+      return gotoTable(ALLOW);
+    }
+
+    /** Same as {@link #allow}, for a rule that exists for its counters or its meter. */
+    public Builder count() {
+      return allow();
+    }
+
     public Builder gotoTable(int value) {
       gotoTable = OptionalInt.of(value);
       return this;
@@ -173,6 +209,11 @@ public record FlowRule(
 
     public Builder meter(int value) {
       meter = OptionalInt.of(value);
+      return this;
+    }
+
+    public Builder withoutMeter() {
+      meter = OptionalInt.empty();
       return this;
     }
 

@@ -1,5 +1,7 @@
 package io.vantage.model.rule;
 
+import io.vantage.annotation.PublicApi;
+
 /**
  * The state of a desired flow rule, group or meter on its switch.
  *
@@ -11,6 +13,7 @@ package io.vantage.model.rule;
  *         FAILED
  * }</pre>
  */
+@PublicApi
 public enum FlowState {
   /** Committed, but not yet confirmed by the switch. */
   PENDING_ADD,

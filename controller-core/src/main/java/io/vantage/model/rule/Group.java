@@ -1,11 +1,13 @@
 package io.vantage.model.rule;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
 import java.util.List;
 import java.util.function.IntPredicate;
 
 /** A group (OpenFlow 1.3, section 5.6). Not supported by OpenFlow 1.0. */
+@PublicApi
 public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, String owner) {
   /** Identifies a group in the network. */
   public record Key(DatapathId dpid, int id) {}

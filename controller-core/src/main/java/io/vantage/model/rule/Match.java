@@ -1,5 +1,6 @@
 package io.vantage.model.rule;
 
+import io.vantage.annotation.PublicApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * of every field must be present (OpenFlow 1.3, table 12). For example, {@code ip_dst} needs the
  * {@code eth_type} of its address family.
  */
+@PublicApi
 public record Match(List<MatchField> fields) {
   public static final Match ANY = new Match(List.of());
 

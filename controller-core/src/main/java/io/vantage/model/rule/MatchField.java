@@ -1,6 +1,7 @@
 package io.vantage.model.rule;
 
 import com.google.common.primitives.Ints;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.rule.Field.Protocol;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param highMask the mask of {@code high}, or 0 if this is not an IPv6 address
  * @param mask the mask of {@code value}, which is -1 if all bits matter
  */
+@PublicApi
 public record MatchField(Field field, long high, long value, long highMask, long mask) {
   public static final MatchField IPV4 = Field.ETH_TYPE.is(0x0800);
   public static final MatchField UNICAST = Field.ETH_DST.is(0, 1L << 40);

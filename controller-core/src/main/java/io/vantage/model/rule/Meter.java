@@ -1,5 +1,6 @@
 package io.vantage.model.rule;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 
 /**
@@ -8,6 +9,7 @@ import io.vantage.model.DatapathId;
  * @param rate the limit in {@code unit}. Traffic above it is dropped.
  * @param burst the allowed burst in kilobits or packets, or 0 for none
  */
+@PublicApi
 public record Meter(DatapathId dpid, int id, Unit unit, long rate, long burst, String owner) {
   /** The unit of {@link #rate}. */
   public enum Unit {

@@ -2,6 +2,7 @@ package io.vantage.model.rule;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.annotation.PublicApi;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.Set;
  * @param ports the same for TCP and UDP ports. If it is empty, a port changes only to avoid a
  *     collision.
  */
+@PublicApi
 public record Nat(
     Direction direction, List<InetAddress> addresses, List<Integer> ports, Set<Option> options) {
 

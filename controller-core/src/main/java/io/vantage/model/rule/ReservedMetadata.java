@@ -6,13 +6,17 @@ import io.vantage.model.layout.TableLayout;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps the rules of users away from the metadata bits of the built-in apps. */
+/** Keeps the rules of users away from the metadata bits and the registers that Vantage needs. */
 public final class ReservedMetadata {
+  /** The registers with which the apps are combined. */
+  public static final List<Field> REGISTERS =
+      List.of(Field.REG8, Field.REG9, Field.REG10, Field.REG11);
+
   private ReservedMetadata() {}
 
   /**
-   * Checks that a user's actions do not set any of the {@link TableLayout#RESERVED_METADATA}, with
-   * which a packet could evade the policies.
+   * Checks that a user's actions do not set any of the {@link TableLayout#RESERVED_METADATA} or
+   * {@link #REGISTERS}, with which a packet could evade the policies.
    *
    * @throws IllegalArgumentException if they do
    */
@@ -21,6 +25,9 @@ public final class ReservedMetadata {
       if (action instanceof Action.WriteActions set) {
         checkUntouched(set.actions());
       }
+      checkArgument(
+          action.writtenField().filter(REGISTERS::contains).isEmpty(),
+          "Vantage reserves reg8 to reg11. Use another register, such as reg0");
       checkArgument(
           (metadataSetBy(action) & TableLayout.RESERVED_METADATA) == 0,
           "Vantage reserves the bits 40 to 43 of metadata. Use other bits, or a register such as reg0");

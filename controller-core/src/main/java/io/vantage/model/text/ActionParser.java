@@ -40,6 +40,8 @@ final class ActionParser {
                   "output",
                   "set_field",
                   "drop",
+                  "allow",
+                  "count",
                   "load",
                   "move",
                   "resubmit",
@@ -72,7 +74,7 @@ final class ActionParser {
    */
   private static final Pattern UNSUPPORTED =
       Pattern.compile(
-          "learn|conjunction|note|exit|push|pop|clone|sample|multipath|bundle_load|fin_timeout|encap|decap|check_pkt_larger|delete_field|dec_nsh_ttl");
+          "learn|conjunction|note|exit|clone|sample|multipath|bundle_load|fin_timeout|encap|decap|check_pkt_larger|delete_field|dec_nsh_ttl");
 
   private static final Pattern BUNDLE =
       Pattern.compile("symmetric_l3l4\\+udp,(\\w+),hrw,ofport,(?:members|slaves):(.+)");
@@ -106,6 +108,11 @@ final class ActionParser {
                     isFirst && clause.number(Integer.MAX_VALUE) > 0,
                     "must come first, and have an ID from 1");
                 rule.meter(clause.number(Integer.MAX_VALUE));
+              }
+              case "allow", "count" -> {
+                checkArgument(isLast, "must come last");
+                clause.requireNoValue();
+                rule.allow();
               }
               case "goto_table" -> {
                 checkArgument(isLast, "must come last");
@@ -160,6 +167,8 @@ final class ActionParser {
         List<String> ends = split(value, "->", "move:FIELD[FIRST..LAST]->FIELD[FIRST..LAST]");
         yield List.of(new Action.Move(slice(ends.get(0)), slice(ends.get(1))));
       }
+      case "push" -> List.of(new Action.Push(register(value)));
+      case "pop" -> List.of(new Action.Pop(register(value)));
       case "resubmit" -> List.of(resubmit(value));
       case "bundle" -> List.of(bundle(value));
       case "ct" -> List.of(ConntrackText.parse(value, this::onCommit, this::addressOf));
@@ -319,6 +328,14 @@ final class ActionParser {
   }
 
   /** Parses {@code reg0}, {@code reg0[]}, {@code reg0[3]} or {@code NXM_NX_REG0[0..15]}. */
+  private static Field register(String text) {
+    FieldSlice slice = slice(text);
+    checkArgument(
+        slice.equals(FieldSlice.of(slice.field())) && slice.field().toString().startsWith("reg"),
+        "needs a whole register, such as reg0[]");
+    return slice.field();
+  }
+
   private static FieldSlice slice(String text) {
     Matcher parts = SLICE.matcher(text.toLowerCase(Locale.ROOT));
     checkArgument(

@@ -6,6 +6,7 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.ActionType;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FieldSlice;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
@@ -48,7 +49,7 @@ public final class ActionText {
     List<String> parts = new ArrayList<>();
     rule.meter().ifPresent(meter -> parts.add("meter:" + Integer.toUnsignedString(meter)));
     rule.actions().forEach(action -> parts.add(text(action)));
-    rule.gotoTable().ifPresent(table -> parts.add("goto_table:" + table));
+    rule.gotoTable().ifPresent(table -> parts.add(rule.allows() ? "allow" : "goto_table:" + table));
     return parts.isEmpty() ? "drop" : String.join(",", parts);
   }
 
@@ -75,6 +76,10 @@ public final class ActionText {
       return "load:0x" + Long.toHexString(load.value()) + "->" + load.to();
     } else if (action instanceof Action.Move move) {
       return "move:" + move.from() + "->" + move.to();
+    } else if (action instanceof Action.Push push) {
+      return "push:" + FieldSlice.of(push.register());
+    } else if (action instanceof Action.Pop pop) {
+      return "pop:" + FieldSlice.of(pop.register());
     } else if (action instanceof Action.Resubmit to) {
       String port = to.inPort() == PortNumbers.IN_PORT ? "" : PortNumbers.text(to.inPort());
       return to.table() == Action.Resubmit.SAME_TABLE

@@ -2,6 +2,7 @@ package io.vantage.model.text;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowKey;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
  * Converts whole rules to and from the lines of {@code ovs-ofctl add-flow} and {@code dump-flows},
  * such as {@code table=5,priority=200,ip,nw_dst=10.0.0.2,actions=output:2}.
  */
+@PublicApi
 public final class RuleText {
 
   /** The priority of a line that names none, as in {@code ovs-ofctl}. */
@@ -39,18 +41,35 @@ public final class RuleText {
   }
 
   /**
-   * Parses a rule. The counters in a line of a dump are ignored.
+   * Parses a rule of an app. Unless the line names a table, the rule goes into the app's own.
    *
-   * @return a builder, so that the caller can add the owner
    * @throws IllegalArgumentException if a part of the line is invalid or unsupported. The message
    *     names that part.
    */
+  public static FlowRule.Builder parse(DatapathId dpid, String line) {
+    return parse(FlowRule.on(dpid), line, TargetSwitch.ANY);
+  }
+
+  /**
+   * Parses a rule whose default table is 0. The counters in a line of a dump are ignored.
+   *
+   * @hidden
+   */
   public static FlowRule.Builder parse(DatapathId dpid, String line, TargetSwitch target) {
+    return parse(FlowRule.on(dpid).table(0), line, target);
+  }
+
+  /**
+   * Parses a rule into a builder, which has its switch and its default table.
+   *
+   * @hidden
+   */
+  public static FlowRule.Builder parse(FlowRule.Builder rule, String line, TargetSwitch target) {
     Matcher actions = ACTIONS.matcher(line);
     checkArgument(
         actions.find(),
         "the rule has no actions. End it with, for example, actions=output:2 or actions=drop");
-    FlowRule.Builder rule = withoutActions(dpid, line.substring(0, actions.start()), target);
+    withoutActions(rule, line.substring(0, actions.start()), target);
     ActionText.parse(line.substring(actions.end()), rule.build().match(), target, rule);
     return rule;
   }
@@ -61,12 +80,14 @@ public final class RuleText {
    * @throws IllegalArgumentException as {@link #parse} does
    */
   public static FlowKey parseKey(DatapathId dpid, String line, TargetSwitch target) {
-    return withoutActions(dpid, ACTIONS.split(line, 2)[0], target).build().key();
+    return withoutActions(FlowRule.on(dpid).table(0), ACTIONS.split(line, 2)[0], target)
+        .build()
+        .key();
   }
 
   private static FlowRule.Builder withoutActions(
-      DatapathId dpid, String text, TargetSwitch target) {
-    FlowRule.Builder rule = FlowRule.on(dpid).priority(DEFAULT_PRIORITY);
+      FlowRule.Builder rule, String text, TargetSwitch target) {
+    rule.priority(DEFAULT_PRIORITY);
     List<Clause> conditions = new ArrayList<>();
     for (Clause clause : Clause.split(text)) {
       Clause.labelErrors(
@@ -106,7 +127,12 @@ public final class RuleText {
     return rule.match(MatchText.of(conditions, target));
   }
 
-  /** Formats a rule so that {@link #parse} and {@code ovs-ofctl add-flow} can read it. */
+  /** Formats a rule so that {@code ovs-ofctl add-flow} can read it too. */
+  public static String forOfctl(FlowRule rule) {
+    return text(rule).replaceFirst("allow$", "goto_table:" + FlowRule.ALLOW);
+  }
+
+  /** Formats a rule so that {@link #parse} can read it. */
   public static String text(FlowRule rule) {
     StringJoiner text = new StringJoiner(",");
     if (rule.cookie() != 0) {

@@ -3,7 +3,9 @@ package io.vantage.network.names;
 import com.google.common.net.InetAddresses;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
+import io.vantage.network.AppTables;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
@@ -16,11 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the {@link Names} of a network. A name that a user has set comes first. Otherwise, switches
  * and ports name themselves, hosts have their {@linkplain DeclaredHost declared} names, and tables
- * are named after their {@link Stage}.
+ * are named after their {@link Stage} or their app.
  */
 public final class NetworkNames {
   private static final Pattern MININET_HOST = Pattern.compile("h([1-9]\\d{0,5})");
@@ -109,11 +112,19 @@ public final class NetworkNames {
     if (!GatewayMode.isOn(view)
         && topology.switches().values().stream().allMatch(SwitchInfo::hasAllTables)) {
       EnumSet.complementOf(EnumSet.of(Stage.EXTERNAL))
+          .forEach(stage -> names.put(Integer.toString(stage.ordinal()), nameOf(stage)));
+      AppTables.all(view)
           .forEach(
-              stage ->
-                  names.put(
-                      Integer.toString(stage.ordinal()),
-                      stage.name().toLowerCase(Locale.ROOT).replace('_', '-')));
+              (table, app) ->
+                  names.put(table.toString(), names.containsValue(app) ? "app-" + app : app));
+      if (!AppTables.all(view).isEmpty()) {
+        Stream.of(AppStage.values())
+            .forEach(stage -> names.put(Integer.toString(stage.number()), "apps-" + nameOf(stage)));
+      }
     }
+  }
+
+  private static String nameOf(Enum<?> stage) {
+    return stage.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

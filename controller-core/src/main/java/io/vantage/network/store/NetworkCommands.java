@@ -6,11 +6,13 @@ import static java.util.stream.Collectors.toList;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.AppTables;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.RemoveFlows;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.ReportFlows;
+import io.vantage.network.NetworkView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,9 +35,12 @@ public final class NetworkCommands {
     return bySwitch(rules, FlowRule::dpid, AddFlows::new);
   }
 
-  /** Returns the same for the rules of an app, which must not replace those of others. */
-  public static List<NetworkCommand.AddOwnFlows> addOwnFlows(Collection<FlowRule> rules) {
-    return bySwitch(rules, FlowRule::dpid, NetworkCommand.AddOwnFlows::new);
+  /** Returns the same for the rules of an app, which must not replace or hide those of others. */
+  public static List<NetworkCommand.AddAppFlows> addAppFlows(
+      Collection<FlowRule> rules, NetworkView view) {
+    List<String> apps = List.copyOf(AppTables.all(view).values());
+    return bySwitch(
+        rules, FlowRule::dpid, (dpid, part) -> new NetworkCommand.AddAppFlows(dpid, part, apps));
   }
 
   public static List<RemoveFlows> removeFlows(Collection<FlowKey> keys) {

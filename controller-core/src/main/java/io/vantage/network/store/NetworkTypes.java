@@ -70,7 +70,9 @@ public final class NetworkTypes {
             new Type(136, Action.ClearConntrack.class),
             new Type(137, Action.PopQueue.class),
             new Type(138, Action.Bundle.class),
-            new Type(140, Action.Exit.class))
+            new Type(140, Action.Exit.class),
+            new Type(141, Action.Push.class),
+            new Type(142, Action.Pop.class))
         .build();
   }
 }

@@ -123,13 +123,9 @@ final class PartitionState {
     register(48, NetworkCommand.RemoveAddresses.class, topology::removeAddresses);
     register(29, NetworkCommand.AddFlows.class, c -> flows.add(c.dpid(), c.rules()));
     register(
-        96,
-        NetworkCommand.AddOwnFlows.class,
-        c ->
-            flows.add(
-                c.dpid(),
-                new RuleOwnership(key -> Optional.ofNullable(flows.of(c.dpid()).get(key)))
-                    .place(c.rules())));
+        96, NetworkCommand.AddOwnFlows.class, c -> addFlowsOfApp(c.dpid(), c.rules(), List.of()));
+    register(
+        143, NetworkCommand.AddAppFlows.class, c -> addFlowsOfApp(c.dpid(), c.rules(), c.apps()));
     register(30, NetworkCommand.RemoveFlows.class, c -> flows.remove(c.dpid(), c.keys()));
     register(31, NetworkCommand.ReportFlows.class, c -> flows.report(c.dpid(), c.reports()));
     register(32, NetworkCommand.PutGroup.class, c -> groups.add(c.dpid(), List.of(c.group())));
@@ -141,6 +137,11 @@ final class PartitionState {
     register(
         38, RaiseGeneration.class, c -> topology.raiseGeneration(c.dpid(), c.observed(), term));
     register(47, IfRevision.class, this::applyIfRevisionMatches);
+  }
+
+  private void addFlowsOfApp(DatapathId dpid, List<FlowRule> rules, List<String> apps) {
+    rules.forEach(rule -> RuleOwnership.requireFree(rule, flows.of(dpid), apps));
+    flows.add(dpid, rules);
   }
 
   private void registerMoveCommands() {

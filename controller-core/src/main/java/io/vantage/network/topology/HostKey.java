@@ -1,5 +1,6 @@
 package io.vantage.network.topology;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.Comparator;
  *
  * @param vlan VLAN id, or 0 if its frames are untagged
  */
+@PublicApi
 public record HostKey(MacAddress mac, int vlan) implements Comparable<HostKey> {
   /**
    * Orders the reports of where one host was seen, so that the maximum is the report to trust. That

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -33,6 +34,7 @@ import java.util.function.Predicate;
  * @param hosts the hosts, sorted by MAC address and VLAN, each at its latest location. If a MAC
  *     address is used in several {@linkplain #areJoined LANs}, it has an entry in each
  */
+@PublicApi
 public record Topology(
     long version,
     SortedMap<DatapathId, SwitchInfo> switches,

@@ -6,6 +6,8 @@ import io.vantage.concurrent.WarningLimiter;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.ReservedMetadata;
+import io.vantage.network.AppTables;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.FactStore;
 import io.vantage.network.Network;
@@ -55,10 +57,14 @@ final class AppCommits {
   }
 
   CompletableFuture<Collection<Receipt>> submit(List<? extends NetworkCommand> commands) {
+    return logFailure(commitAll(commands));
+  }
+
+  private CompletableFuture<Collection<Receipt>> commitAll(
+      List<? extends NetworkCommand> commands) {
     List<CompletableFuture<Receipt>> commits = commands.stream().map(this::commit).toList();
-    return logFailure(
-        Async.allOf(commits)
-            .thenApply(done -> commits.stream().map(CompletableFuture::join).toList()));
+    return Async.allOf(commits)
+        .thenApply(done -> commits.stream().map(CompletableFuture::join).toList());
   }
 
   private <T> CompletableFuture<T> logFailure(CompletableFuture<T> commit) {
@@ -71,35 +77,65 @@ final class AppCommits {
             }));
   }
 
-  CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules) {
-    List<FlowRule> owned =
-        rules.stream()
-            .map(
-                rule ->
-                    isBuiltIn() && !rule.owner().isEmpty()
-                        ? rule
-                        : rule.toBuilder().owner(app.name).build())
-            .toList();
-    return submit(
-        isBuiltIn() ? NetworkCommands.addFlows(owned) : NetworkCommands.addOwnFlows(owned));
+  CompletableFuture<?> claimTable() {
+    return logFailure(app.table.use(CompletableFuture::completedFuture));
+  }
+
+  /** Returns a rule of a user's app as it is stored. */
+  FlowRule place(FlowRule rule, int table) {
+    ReservedMetadata.checkUntouched(rule.actions());
+    return AppTables.place(
+        rule.toBuilder().owner(app.name).build(), table, network.view().topology());
+  }
+
+  /** Returns a rule as it is stored. Until an app has its table, it has no stored rules there. */
+  FlowRule asStored(FlowRule rule) {
+    if (app.isBuiltIn()) {
+      return rule.owner().equals(app.name) ? rule : rule.toBuilder().owner(app.name).build();
+    }
+    return app.table.number().map(table -> place(rule, table)).orElse(rule);
+  }
+
+  FlowKey asStored(FlowKey key) {
+    return app.isBuiltIn()
+        ? key
+        : app.table
+            .number()
+            .map(table -> AppTables.place(key, table, network.view().topology()))
+            .orElse(key);
+  }
+
+  CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> given) {
+    List<FlowRule> rules = List.copyOf(given);
+    return logFailure(
+        app.isBuiltIn() || rules.isEmpty()
+            ? commitAll(
+                NetworkCommands.addFlows(
+                    rules.stream()
+                        .map(rule -> rule.owner().isEmpty() ? asStored(rule) : rule)
+                        .toList()))
+            : app.table.use(
+                table -> addPlaced(rules.stream().map(rule -> place(rule, table)).toList())));
+  }
+
+  CompletableFuture<Collection<Receipt>> addPlaced(List<FlowRule> rules) {
+    return commitAll(NetworkCommands.addAppFlows(rules, network.view()));
+  }
+
+  CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> given) {
+    List<FlowKey> keys = List.copyOf(given);
+    return logFailure(
+        app.isBuiltIn() || keys.isEmpty()
+            ? commitAll(NetworkCommands.removeFlows(keys))
+            : app.table.use(table -> removePlaced(keys.stream().map(this::asStored).toList())));
   }
 
   /**
    * A key is also removed if its rule is not visible yet, because the app may have just added it.
    */
-  CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> keys) {
-    RuleOwnership ownership = new RuleOwnership(network.view()::flow);
-    return ifOwn(
-        () -> ownership.keysToRemove(keys, app.name),
-        () ->
-            submit(
-                NetworkCommands.removeFlows(
-                    isBuiltIn()
-                        ? keys
-                        : keys.stream()
-                            .map(
-                                key -> ownership.find(key, app.name).map(FlowRule::key).orElse(key))
-                            .toList())));
+  CompletableFuture<Collection<Receipt>> removePlaced(List<FlowKey> keys) {
+    keys.forEach(key -> RuleOwnership.requireOwnRule(network.view(), key, app.name));
+    return commitAll(NetworkCommands.removeFlows(keys));
   }
 
   CompletableFuture<Receipt> changeGroup(DatapathId dpid, int id, NetworkCommand change) {
@@ -116,22 +152,13 @@ final class AppCommits {
 
   private <T> CompletableFuture<T> ifOwn(Runnable check, Supplier<CompletableFuture<T>> change) {
     try {
-      if (!isBuiltIn()) {
+      if (!app.isBuiltIn()) {
         check.run();
       }
       return change.get();
     } catch (CommandRejectedException e) {
       return logFailure(CompletableFuture.failedFuture(e));
     }
-  }
-
-  boolean isStored(FlowKey key) {
-    return network.view().flow(key).isPresent()
-        || new RuleOwnership(network.view()::flow).find(key, app.name).isPresent();
-  }
-
-  private boolean isBuiltIn() {
-    return app.isolation == Apps.Isolation.NONE;
   }
 
   AppCounter counter(String owner, String name) {

@@ -3,6 +3,7 @@ package io.vantage.runtime.apps;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.vantage.northbound.AppRequest;
+import io.vantage.northbound.AppResponse;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,39 +16,46 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A REST operation of a Java app. See {@link io.vantage.northbound.AppContext#serve}. */
-record AppOperation(String method, String path, Function<AppRequest, String> handler) {
+record AppOperation(String method, String path, Function<AppRequest, ?> handler) {
   private static final Splitter PARTS = Splitter.on('/').omitEmptyStrings();
 
-  /** Answers a request on the thread of its app. */
-  static CompletableFuture<AppRequest.Response> serve(AppRuntime app, AppRequest request) {
-    CompletableFuture<AppRequest.Response> response = new CompletableFuture<>();
-    List<AppOperation> all = app.context.registrations.operations;
+  /**
+   * Answers a request on the thread of its app.
+   *
+   * @param encoder runs there too, because the app may change the body afterwards
+   */
+  static <T> CompletableFuture<T> serve(
+      AppRuntime app, AppRequest request, Function<AppResponse, T> encoder) {
+    CompletableFuture<T> response = new CompletableFuture<>();
     app.context.schedule(
         Duration.ZERO,
         () -> {
           try {
-            response.complete(
-                all.stream()
-                    .flatMap(
-                        each ->
-                            each.bind(request).stream()
-                                .map(each.handler)
-                                .map(json -> new AppRequest.Response(200, String.valueOf(json))))
-                    .findFirst()
-                    .orElseThrow(
-                        () ->
-                            new NoSuchElementException(
-                                "the app has no such operation. It serves " + all)));
-          } catch (IllegalArgumentException | NoSuchElementException e) {
-            response.complete(
-                new AppRequest.Response(
-                    e instanceof NoSuchElementException ? 404 : 400,
-                    String.valueOf(e.getMessage())));
+            response.complete(encoder.apply(answer(app.context.registrations.operations, request)));
           } finally {
-            response.complete(new AppRequest.Response(500, "the app has failed. See its log"));
+            if (!response.isDone()) {
+              response.complete(
+                  encoder.apply(new AppResponse(500, "the app has failed. See its log")));
+            }
           }
         });
     return response;
+  }
+
+  private static AppResponse answer(List<AppOperation> all, AppRequest request) {
+    try {
+      for (AppOperation operation : all) {
+        Optional<AppRequest> bound = operation.bind(request);
+        if (bound.isPresent()) {
+          Object result = operation.handler.apply(bound.get());
+          return result instanceof AppResponse chosen ? chosen : new AppResponse(200, result);
+        }
+      }
+      return new AppResponse(404, "the app has no such operation. It serves " + all);
+    } catch (IllegalArgumentException | NoSuchElementException e) {
+      return new AppResponse(
+          e instanceof NoSuchElementException ? 404 : 400, String.valueOf(e.getMessage()));
+    }
   }
 
   /** Returns the request with the parameters of its path, if it is for this operation. */

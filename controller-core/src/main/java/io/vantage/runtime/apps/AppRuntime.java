@@ -4,12 +4,11 @@ import com.google.common.base.Ascii;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.concurrent.WarningLimiter;
-import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.northbound.App;
+import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.PacketHandler;
-import io.vantage.northbound.PacketKind;
-import io.vantage.runtime.delivery.SwitchHandle;
+import io.vantage.northbound.Switch;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -41,6 +40,7 @@ public final class AppRuntime implements AutoCloseable {
   final boolean isolated;
   final boolean isFallbackPacketHandler;
   final AppThread thread;
+  final OwnTable table;
   public final RuntimeContext context;
   final TimeSource time;
   final Apps apps;
@@ -55,7 +55,7 @@ public final class AppRuntime implements AutoCloseable {
   private final LongAdder failures = new LongAdder();
 
   /** The calls that took longer than {@link AppThread#LATE_AFTER_NANOS}. */
-  private final LongAdder lateCalls = new LongAdder();
+  final LongAdder lateCalls = new LongAdder();
 
   private final LongAdder busyNanos = new LongAdder();
   private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
@@ -83,18 +83,26 @@ public final class AppRuntime implements AutoCloseable {
     this.description = app.description();
     this.isolation = isolation;
     this.isolated = isolation == Apps.Isolation.OWN_THREAD;
-    this.isFallbackPacketHandler = app.isFallbackPacketHandler();
+    this.isFallbackPacketHandler =
+        app instanceof InternalApp internal && internal.isFallbackPacketHandler();
     this.apps = apps;
     this.time = time;
     String appPackage = app.getClass().getPackageName();
     this.classPrefix = appPackage.isEmpty() ? app.getClass().getName() : appPackage + ".";
     this.thread = new AppThread(this, time);
+    this.table = new OwnTable(apps.network, name, apps::runs);
     this.context = contextFactory.apply(this);
   }
 
   /** Returns whether the app is enabled in the cluster's configuration. */
   boolean isEnabled() {
-    return name.equals(PacketRequests.OWNER) || apps.isEnabled.test(name);
+    return name.equals(Composer.OWNER) || apps.isEnabled.test(name);
+  }
+
+  /** Returns whether the app has any handler for a packet. */
+  boolean wants(PacketIn packet) {
+    return app.orElse(null) instanceof Turn.Taker
+        || !context.registrations.handlersFor(packet).isEmpty();
   }
 
   boolean runs(App instance) {
@@ -108,10 +116,13 @@ public final class AppRuntime implements AutoCloseable {
     log.warn("app {} failed on {}: {}", name, during, error);
   }
 
-  /** Counts a packet that a remote app has not answered in time. */
-  void countLatePacket() {
-    lateCalls.increment();
-    passedBy.increment();
+  boolean isBuiltIn() {
+    return isolation == Apps.Isolation.NONE;
+  }
+
+  /** Returns whether this is the built-in app that forwards what no other app does. */
+  boolean forwards() {
+    return isBuiltIn() && isFallbackPacketHandler;
   }
 
   /** Returns the app, unless it is suspended. */
@@ -172,7 +183,7 @@ public final class AppRuntime implements AutoCloseable {
 
   /** Ends the app's thread. Packets that are still queued go to the apps that are running now. */
   private void closeThread() {
-    thread.close().forEach(waiting -> apps.redeliver(waiting.packet()));
+    thread.close().forEach(waiting -> waiting.turn().restart());
   }
 
   /** Stops calling the app, but keeps it in the list of apps. */
@@ -204,23 +215,17 @@ public final class AppRuntime implements AutoCloseable {
   }
 
   /**
-   * Offers a packet.
+   * Gives the app of a user its turn.
    *
-   * @return true if the app has handled the packet, or will decide about it on its own thread
+   * @return false if the app does not take it, and so will never end it
    */
-  boolean offer(PacketIn packet, SwitchHandle from) {
-    if (context.registrations.handlersFor(packet).isEmpty()
-        || (isolation != Apps.Isolation.NONE
-            && packet.cookie() == PacketKind.REQUEST_COOKIE
-            && packet.table() == Stage.FORWARDING.ordinal()
-            && from.egress().denials().hide(packet, name, context.network()))) {
-      return false;
+  boolean offer(Turn turn) {
+    if (app.orElse(null) instanceof Turn.Taker remote) {
+      boolean isTaken = remote.take(turn);
+      packets.add(isTaken ? 1 : 0);
+      return isTaken;
     }
-    if (!isolated) {
-      return handle(packet, from);
-    }
-    boolean queued =
-        thread.enqueue(new AppThread.Waiting(packet, from, time.nanoTime().getAsLong()));
+    boolean queued = thread.enqueue(new AppThread.Waiting(turn, time.nanoTime().getAsLong()));
     if (!queued) {
       passedBy.increment();
     }
@@ -230,28 +235,23 @@ public final class AppRuntime implements AutoCloseable {
   /**
    * Handles a queued packet on the app's thread. If the app was stopped while the packet waited,
    * the packet goes to the apps that are running now.
-   *
-   * @return false if the packet must be offered to the next app
    */
-  boolean handleQueued(AppThread.Waiting waiting) {
-    if (context.registrations.handlersFor(waiting.packet()).isEmpty()
-        || !waiting.from().isActive()) {
-      apps.redeliver(waiting.packet());
-      return true;
+  void handleQueued(Turn turn) {
+    if (context.registrations.handlersFor(turn.packet).isEmpty() || !turn.offer.from.isActive()) {
+      turn.restart();
+    } else {
+      turn.end(
+          handle(turn.packet, new AppSwitch(turn.offer.from, context.reports, Optional.of(turn))));
     }
-    return handle(waiting.packet(), waiting.from());
   }
 
-  void passOn(AppThread.Waiting waiting) {
-    apps.offerAfter(this, waiting.packet(), waiting.from());
-  }
-
-  private boolean handle(PacketIn packet, SwitchHandle from) {
+  /** Calls the handlers, and returns whether one has handled the packet. */
+  boolean handle(PacketIn packet, Switch from) {
     packets.increment();
     long start = time.nanoTime().getAsLong();
     try {
       for (PacketHandler handler : context.registrations.handlersFor(packet)) {
-        if (handler.handle(packet, context.reports.viewOf(from))) {
+        if (handler.handle(packet, from)) {
           return true;
         }
       }
@@ -261,12 +261,6 @@ public final class AppRuntime implements AutoCloseable {
       recordDuration(time.nanoTime().getAsLong() - start);
     }
     return false;
-  }
-
-  /** Offers a packet to the next app, because this app is too slow. */
-  void skip(AppThread.Waiting waiting) {
-    passedBy.increment();
-    passOn(waiting);
   }
 
   /**

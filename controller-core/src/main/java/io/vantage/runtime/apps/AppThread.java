@@ -5,11 +5,9 @@ import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.TimeSource;
-import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
-import io.vantage.runtime.delivery.SwitchHandle;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +71,7 @@ final class AppThread {
   private volatile Thread current;
 
   /** A queued packet, with the time at which it was queued. */
-  record Waiting(PacketIn packet, SwitchHandle from, long sinceNanos) {}
+  record Waiting(Turn turn, long sinceNanos) {}
 
   /**
    * Creates the thread of an app.
@@ -155,14 +153,10 @@ final class AppThread {
 
   private void handle(Waiting packet) {
     currentPacket.set(packet);
-    boolean handled = false;
     try {
-      handled = app.handleQueued(packet);
+      app.handleQueued(packet.turn);
     } finally {
-      boolean notReleased = currentPacket.compareAndSet(packet, null);
-      if (notReleased && !handled) {
-        app.passOn(packet);
-      }
+      currentPacket.set(null);
     }
   }
 
@@ -191,14 +185,14 @@ final class AppThread {
   void releaseLatePackets() {
     Waiting running = currentPacket.get();
     if (running != null && isLate() && currentPacket.compareAndSet(running, null)) {
-      app.skip(running);
+      running.turn.skip();
     }
     while (isLate() || isOldestPacketLate()) {
       Waiting next = packets.poll();
       if (next == null) {
         return;
       }
-      app.skip(next);
+      next.turn.skip();
     }
   }
 

@@ -2,16 +2,32 @@ package io.vantage.runtime.apps;
 
 import static com.google.common.collect.ImmutableMap.toImmutableMap;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import io.vantage.concurrent.TimeSource;
+import io.vantage.model.DatapathId;
+import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.network.AppTables;
+import io.vantage.network.Composition;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkView;
+import io.vantage.network.store.NetworkCommands;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppRequest;
+import io.vantage.northbound.AppResponse;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalApp;
 import io.vantage.runtime.delivery.MasteredSwitches;
 import io.vantage.runtime.delivery.PacketRouter;
 import io.vantage.runtime.delivery.SwitchHandle;
+import io.vantage.southbound.Cookies;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,11 +49,12 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>installed and remote apps, by name, so that they can override the built-in apps
  *   <li>built-in apps, in the order of their start
- *   <li>remote apps that are {@linkplain App#isFallbackPacketHandler fallback handlers}
+ *   <li>remote apps that are {@linkplain InternalApp#isFallbackPacketHandler fallback handlers}
  *   <li>built-in apps that are fallback handlers
  * </ol>
  *
- * <p>Apps can start and stop while packets flow. Thread-safe.
+ * <p>{@link PacketOffer} combines their decisions. Apps can start and stop while packets flow.
+ * Thread-safe.
  */
 public final class Apps implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Apps.class);
@@ -54,12 +72,22 @@ public final class Apps implements AutoCloseable {
    */
   private static final double ALLOCATION_DECAY = 0.99;
 
-  /** The packets that the apps have requested. */
-  public final PacketRequests requests;
+  private static final int MAX_APPROVALS = 4096;
 
+  public final Composer composer;
+  final Network network;
+  final PacketRouter router;
   private final MasteredSwitches switches;
-  private final PacketRouter router;
+  private final AppRuntime hidden;
 
+  /** The handlers' decisions that wait for the verdict of their switch, by their tickets. */
+  private final Cache<Integer, Turn> unapproved =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_APPROVALS)
+          .expireAfterWrite(Duration.ofSeconds(10))
+          .build();
+
+  private final AtomicInteger lastTicket = new AtomicInteger();
   private final TimeSource time;
   private final Function<AppRuntime, RuntimeContext> contextFactory;
   private Map<AppRuntime, Allocation> allocations = Map.of();
@@ -92,6 +120,7 @@ public final class Apps implements AutoCloseable {
   }
 
   public Apps(
+      Network network,
       MasteredSwitches switches,
       PacketRouter router,
       TimeSource time,
@@ -101,13 +130,22 @@ public final class Apps implements AutoCloseable {
 
     this.time = time;
     this.contextFactory = contextFactory;
-    this.requests =
-        new PacketRequests(
-            app -> new AppRuntime(app, Isolation.NONE, this, time, contextFactory),
+    this.network = network;
+    this.composer =
+        new Composer(
+            network,
+            switches,
+            () -> running.stream().map(app -> app.name),
             stage ->
                 stage == Stage.FLOOD
-                    ? runtime(stage.owner()).isPresent()
-                    : running.stream().anyMatch(Apps::forwards));
+                    ? runs(stage.owner())
+                    : running.stream().anyMatch(AppRuntime::forwards));
+    this.hidden = new AppRuntime(composer, Isolation.NONE, this, time, contextFactory);
+  }
+
+  /** Starts the {@link Composer}. Call it once, before any app starts. */
+  public void start() {
+    hidden.start();
   }
 
   /** Returns the key of an app's settings in the configuration that the cluster shares. */
@@ -140,7 +178,7 @@ public final class Apps implements AutoCloseable {
     all.sort(ORDER);
     running = List.copyOf(all);
     before.ifPresent(AppRuntime::close);
-    requests.update();
+    composer.update();
   }
 
   /** Stops an app if it is running. */
@@ -150,7 +188,7 @@ public final class Apps implements AutoCloseable {
             app -> {
               app.close();
               running = running.stream().filter(each -> each != app).toList();
-              requests.update();
+              composer.update();
             });
   }
 
@@ -160,31 +198,75 @@ public final class Apps implements AutoCloseable {
   }
 
   /**
-   * Offers a packet that a remote app has not handled to the apps that follow that app. May be
-   * called on any thread.
-   *
-   * @param late whether the app has not answered in time
+   * Returns the commands that remove the stored rules of an app, and then its groups and meters.
    */
-  public void passOn(String app, PacketIn packet, boolean late) {
-    Optional<AppRuntime> before = runtime(app);
-    Optional<SwitchHandle> from = switches.active(packet.dpid());
-    if (before.isEmpty() || from.isEmpty()) {
-      redeliver(packet);
-      return;
-    }
-    if (late) {
-      before.get().countLatePacket();
-    }
-    offerAfter(before.get(), packet, from.get());
+  public static List<NetworkCommand> removalOfRules(NetworkView view, String name) {
+    DesiredRules owned =
+        DesiredRules.union(
+            view.assignments().keySet().stream()
+                .map(dpid -> DesiredRules.requestedBy(view, dpid, name))
+                .toList());
+    List<NetworkCommand> commands =
+        new ArrayList<>(
+            NetworkCommands.removeFlows(
+                // Drop rules go last, so that none opens the way for another rule.
+                owned.rules().stream()
+                    .sorted(Comparator.comparing(FlowRule::drops))
+                    .map(FlowRule::key)
+                    .toList()));
+    owned
+        .groups()
+        .forEach(group -> commands.add(new NetworkCommand.RemoveGroup(group.dpid(), group.id())));
+    owned
+        .meters()
+        .forEach(meter -> commands.add(new NetworkCommand.RemoveMeter(meter.dpid(), meter.id())));
+    return commands;
   }
 
-  /** Returns the names of the apps to which {@link #passOn} may offer this packet. */
-  public Stream<String> appsAfter(String app, PacketIn packet) {
-    return running.stream()
-        .dropWhile(each -> !each.name.equals(app))
-        .skip(1)
-        .filter(each -> !each.context.registrations.handlersFor(packet).isEmpty())
-        .map(each -> each.name);
+  /**
+   * Removes the ephemeral rules of a user's app from a switch.
+   *
+   * @return false if this replica is not the master, or must try again
+   */
+  public boolean removeEphemeralRules(String app, DatapathId dpid) {
+    boolean isSent =
+        switches
+            .active(dpid)
+            .filter(sw -> sw.removeEphemeral(Cookies.ofApp(app, 0), ~Cookies.MAX_OF_APP))
+            .isPresent();
+    if (!runs(app)) {
+      composer.update();
+    }
+    return isSent;
+  }
+
+  /** Removes them from all switches of which this replica is the master. */
+  public void removeEphemeralRules(String app) {
+    switches.handles.keySet().forEach(dpid -> removeEphemeralRules(app, dpid));
+  }
+
+  /**
+   * Returns a rule that was read from a switch as its app has added it, if it is an ephemeral one.
+   */
+  public FlowRule asAdded(FlowRule found) {
+    long cookie = Cookies.withoutTag(found.cookie());
+    return Cookies.isOfAnApp(cookie)
+        ? AppTables.all(network.view()).values().stream()
+            .filter(app -> Cookies.isOf(app, cookie))
+            .findAny()
+            .map(
+                app ->
+                    Composition.undo(found).toBuilder()
+                        .owner(app)
+                        .cookie(cookie & Cookies.MAX_OF_APP)
+                        .build())
+            .orElse(found)
+        : found;
+  }
+
+  /** Counts a packet that a remote app has not answered in time. */
+  public void countLateCall(String app) {
+    runtime(app).ifPresent(each -> each.lateCalls.increment());
   }
 
   /** Records an exception in the process of a remote app. */
@@ -276,10 +358,11 @@ public final class Apps implements AutoCloseable {
   }
 
   /** Passes a REST request to an app, or returns empty if the app does not run. */
-  public Optional<CompletableFuture<AppRequest.Response>> serve(String name, AppRequest request) {
+  public <T> Optional<CompletableFuture<T>> serve(
+      String name, AppRequest request, Function<AppResponse, T> encoder) {
     return runtime(name)
         .filter(app -> !app.isSuspended())
-        .map(app -> AppOperation.serve(app, request));
+        .map(app -> AppOperation.serve(app, request, encoder));
   }
 
   /** Returns a caller for an app, if the app is running and implements the given type. */
@@ -293,52 +376,40 @@ public final class Apps implements AutoCloseable {
     return running.stream().filter(app -> app.name.equals(name)).findFirst();
   }
 
+  public boolean runs(String name) {
+    return runtime(name).isPresent();
+  }
+
   /** Offers a packet to one app after the other. Must be called on the switch's event loop. */
   public void offer(PacketIn packet, SwitchHandle from) {
-    offer(packet, from, app -> app.isolation == Isolation.NONE || !isInTransit(packet, app));
+    new PacketOffer(this, packet, from).offerTo(running);
   }
 
-  private void offer(PacketIn packet, SwitchHandle from, Predicate<AppRuntime> isDue) {
-    for (AppRuntime app : running) {
-      if (isDue.test(app)
-          && ((forwards(app) && requests.resume(packet, from)) || app.offer(packet, from))) {
-        return;
-      }
+  /** Returns the apps that now come after the given one. */
+  List<AppRuntime> after(AppRuntime app) {
+    List<AppRuntime> all = running;
+    int first = 0;
+    while (first < all.size() && ORDER.compare(all.get(first), app) <= 0) {
+      first++;
     }
+    return all.subList(first, all.size());
   }
 
-  private static boolean forwards(AppRuntime app) {
-    return app.isolation == Isolation.NONE && app.isFallbackPacketHandler;
+  /** Remembers what a handler wants to send, and returns its {@link Composition#TICKET}. */
+  int awaitApproval(Turn turn) {
+    int ticket = lastTicket.incrementAndGet() & ((1 << Composition.TICKET.bits()) - 1);
+    unapproved.put(ticket, turn);
+    return ticket;
   }
 
-  /**
-   * Returns whether a built-in app is already forwarding the packet, and only lacks a rule for it.
-   * The apps of users have had their turn where the packet entered the network.
-   */
-  private boolean isInTransit(PacketIn packet, AppRuntime app) {
-    return PacketRequests.isResumed(packet)
-        || ((packet.reason() == PacketIn.NO_MATCH
-                || packet.table() == Stage.DESTINATIONS.ordinal()
-                || packet.table() == Stage.FLOOD.ordinal())
-            && runtime(Stage.DESTINATIONS.owner()).isPresent()
-            && !app.context.paths().isEntry(packet.receivedAt()));
-  }
-
-  /** Offers a packet to the apps that now come after the given one. May be called on any thread. */
-  void offerAfter(AppRuntime before, PacketIn packet, SwitchHandle from) {
-    from.onEventLoop(
-        () -> {
-          if (!from.isActive()) {
-            redeliver(packet);
-            return;
-          }
-          offer(packet, from, app -> ORDER.compare(app, before) > 0);
-        });
-  }
-
-  /** Delivers a packet again from the start, to the apps and the leader that are current now. */
-  void redeliver(PacketIn packet) {
-    router.redeliver(packet);
+  /** Sends a handler's packet, after its switch has reported that no rule objects. */
+  public void approve(PacketIn approval) {
+    approval
+        .context()
+        .get(Composition.STATE)
+        .map(state -> unapproved.asMap().remove(Composition.TICKET.read(state).intValue()))
+        .filter(turn -> turn.packet.receivedAt().equals(approval.receivedAt()))
+        .ifPresent(Turn::send);
   }
 
   /** Passes on the packets that are waiting for late apps. */
@@ -352,15 +423,15 @@ public final class Apps implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    requests.close();
+    hidden.close();
     List<AppRuntime> all = running;
     running = List.of();
     Lists.reverse(all).forEach(AppRuntime::close);
   }
 
-  /** Returns the running apps, and the hidden one that maintains the rules for packet requests. */
+  /** Returns the running apps, and the {@link Composer}. */
   public Stream<AppRuntime> runtimes() {
-    return Stream.concat(running.stream(), Stream.of(requests.runtime));
+    return Stream.concat(running.stream(), Stream.of(hidden));
   }
 
   /** Returns whether any app listens for removed rules. */
@@ -374,6 +445,12 @@ public final class Apps implements AutoCloseable {
   }
 
   public void flowRemoved(FlowRemoved removed) {
-    running.forEach(app -> app.context.reports.removed(removed));
+    FlowCounters flow = removed.flow();
+    FlowRemoved owned =
+        new FlowRemoved(
+            new FlowCounters(
+                asAdded(flow.rule()), flow.packets(), flow.bytes(), flow.durationMillis()),
+            removed.reason());
+    running.forEach(app -> app.context.reports.removed(owned));
   }
 }

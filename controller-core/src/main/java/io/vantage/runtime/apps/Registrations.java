@@ -3,7 +3,7 @@ package io.vantage.runtime.apps;
 import com.google.common.collect.Maps;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkView;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketHandler;
 import io.vantage.northbound.PacketKind;
 import java.util.List;
@@ -50,8 +50,8 @@ final class Registrations {
   }
 
   /**
-   * Runs the tasks that the app has registered with {@link AppContext#onStop}, and then forgets
-   * them.
+   * Runs the tasks that the app has registered with {@link InternalContext#onStop}, and then
+   * forgets them.
    */
   void runStopTasks() {
     List<Runnable> tasks = List.copyOf(stopTasks);

@@ -2,6 +2,7 @@ package io.vantage.runtime.apps;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.collect.Lists;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
@@ -33,11 +34,11 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.Receipt;
 import io.vantage.network.StateMap;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppCounter;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketHandler;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.PacketKind;
@@ -73,10 +74,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Implements the {@link AppContext} of one app instance. Reads go to the local view, and changes go
- * to the cluster.
+ * Implements the {@link InternalContext} of one app instance. Reads go to the local view, and
+ * changes go to the cluster.
  */
-public final class RuntimeContext implements AppContext, AutoCloseable {
+public final class RuntimeContext implements InternalContext, AutoCloseable {
   final Registrations registrations = new Registrations();
   final AppCommits commits;
   final SwitchReports reports;
@@ -176,13 +177,17 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> onSwitches) {
-    return registrations.track(app.apps.requests.add(Stage.FORWARDING, match, onSwitches));
+    if (!app.isBuiltIn()) {
+      var unused = commits.claimTable();
+    }
+    return registrations.track(
+        app.apps.composer.requests.add(app, Stage.FORWARDING, match, onSwitches));
   }
 
   @Override
   public void requestUnmatchedPackets(Predicate<DatapathId> onSwitches) {
     registrations.track(
-        app.apps.requests.add(Stage.FLOOD, Match.of(MatchField.UNICAST), onSwitches));
+        app.apps.composer.requests.add(app, Stage.FLOOD, Match.of(MatchField.UNICAST), onSwitches));
   }
 
   @Override
@@ -372,6 +377,11 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
+  public FlowRule asStored(FlowRule rule) {
+    return commits.asStored(rule);
+  }
+
+  @Override
   public CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> keys) {
     return commits.removeFlows(keys);
   }
@@ -405,17 +415,23 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public CompletableFuture<List<DesiredEntry>> whenAnswered(
       DesiredRules entries, Duration timeout) {
+    List<FlowRule> rules =
+        app.isBuiltIn() ? entries.rules() : entries.rules().stream().map(this::asStored).toList();
     return within(
-        timeout, confirmations.answered(entries.rules(), entries.meters(), entries.groups()));
+        timeout,
+        confirmations.answered(rules, entries.meters(), entries.groups()),
+        Lists.transform(rules, FlowRule::key));
   }
 
   @Override
   public CompletableFuture<List<DesiredEntry>> whenInstalled(
       Collection<FlowKey> keys, Duration timeout) {
-    return within(timeout, confirmations.installed(keys));
+    List<FlowKey> stored = keys.stream().map(commits::asStored).toList();
+    return within(timeout, confirmations.installed(stored), stored);
   }
 
-  private <T> CompletableFuture<T> within(Duration timeout, CompletableFuture<T> future) {
+  private <T> CompletableFuture<T> within(
+      Duration timeout, CompletableFuture<T> future, List<FlowKey> keys) {
     if (!future.isDone()) {
       Async.tryExecute(
           task -> timer.schedule(task, timeout.toNanos(), TimeUnit.NANOSECONDS),
@@ -425,7 +441,12 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
             }
           });
     }
-    return app.forApp(future);
+    if (app.isBuiltIn()) {
+      return future;
+    }
+    return app.forApp(
+        future.thenCompose(
+            answer -> app.apps.composer.whenInForce(keys).thenApply(done -> answer)));
   }
 
   @Override
@@ -502,7 +523,7 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public void serve(String method, String path, Function<AppRequest, String> handler) {
+  public void serve(String method, String path, Function<AppRequest, ?> handler) {
     registrations.operations.add(new AppOperation(method, path, handler));
   }
 

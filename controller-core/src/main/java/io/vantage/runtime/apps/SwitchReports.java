@@ -41,11 +41,9 @@ final class SwitchReports {
    * handle, which is faster.
    */
   Switch viewOf(SwitchHandle handle) {
-    return app.isolation == Apps.Isolation.NONE
-            && errorListeners.isEmpty()
-            && removalListeners.isEmpty()
+    return app.isBuiltIn() && errorListeners.isEmpty() && removalListeners.isEmpty()
         ? handle
-        : new AppSwitch(handle, this);
+        : new AppSwitch(handle, this, Optional.empty());
   }
 
   void removed(FlowRemoved removed) {

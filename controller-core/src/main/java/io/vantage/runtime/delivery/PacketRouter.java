@@ -227,7 +227,7 @@ public final class PacketRouter {
   }
 
   /**
-   * Sends a frame out of edge ports, as {@link io.vantage.northbound.AppContext#broadcast}
+   * Sends a frame out of edge ports, as {@link io.vantage.northbound.InternalContext#broadcast}
    * describes.
    */
   public void broadcast(byte[] frame, ConnectPoint except) {

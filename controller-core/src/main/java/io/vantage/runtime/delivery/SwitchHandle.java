@@ -13,7 +13,7 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.MatchField;
-import io.vantage.network.Denials;
+import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
@@ -63,6 +63,7 @@ public final class SwitchHandle implements Switch {
   private static final int MAX_ACTIONS = 500;
 
   public final SwitchChannel channel;
+  public final EphemeralRules ephemeral = new EphemeralRules();
   final PortLists ports;
   private final Predicate<SwitchMessage> sender;
   private final BooleanSupplier isLeader;
@@ -76,7 +77,6 @@ public final class SwitchHandle implements Switch {
   private final AtomicInteger unconfirmedRules = new AtomicInteger();
   private final AtomicBoolean isRemovingRules = new AtomicBoolean();
   private final AtomicBoolean egressChanged = new AtomicBoolean();
-  private final EphemeralRules ephemeral = new EphemeralRules();
   private volatile Egress egress = Egress.NONE;
 
   /**
@@ -148,7 +148,7 @@ public final class SwitchHandle implements Switch {
         Egress before = egress;
         egressChanged.set(false);
         egress = Egress.of(view, id());
-        if (!egress.ports().equals(before.ports()) || !followDenials(before)) {
+        if (!egress.ports().equals(before.ports()) || !followComposition(before)) {
           removeEphemeral(0, 0);
         }
       }
@@ -156,9 +156,9 @@ public final class SwitchHandle implements Switch {
     return egress;
   }
 
-  /** Returns false if some ephemeral rules may still pass what another app now drops. */
-  private boolean followDenials(Egress before) {
-    return before.denials().owners().containsAll(egress.denials().owners())
+  /** Returns false if some ephemeral rules still have their old form. */
+  private boolean followComposition(Egress before) {
+    return before.composition().equals(egress.composition())
         || (isActive()
             && ephemeral
                 .rewrite(before, egress, view)
@@ -288,13 +288,18 @@ public final class SwitchHandle implements Switch {
     if (!isActive() || unconfirmedRules.get() >= MAX_UNCONFIRMED) {
       return false;
     }
-    if (Denials.mustCheck(rule)) {
-      ephemeral.add(rule, notifyRemoval);
+    boolean sent = true;
+    // The lock keeps a rule in its old form from overtaking a change of the egress.
+    synchronized (egressChanged) {
+      Egress current = egress();
+      if (Composition.includes(rule) || Cookies.isOfAnApp(rule.cookie())) {
+        ephemeral.add(rule, notifyRemoval);
+      }
+      for (FlowMod message :
+          EphemeralRules.messages(new FlowMod(FlowMod.Command.ADD, rule, notifyRemoval), current)) {
+        sent = sent && via.test(message);
+      }
     }
-    boolean sent =
-        via.test(
-            new FlowMod(
-                FlowMod.Command.ADD, Cookies.ephemeral(egress().apply(rule)), notifyRemoval));
     if (unconfirmedRules.incrementAndGet() % RULES_PER_BARRIER == 0) {
       channel
           .sendAndConfirm(List.of())
@@ -307,7 +312,20 @@ public final class SwitchHandle implements Switch {
   public boolean removeEphemeral(FlowRule rule) {
     ephemeral.remove(rule.key());
     return isActive()
-        && channel.send(new FlowMod(FlowMod.Command.DELETE, Cookies.ephemeral(rule), false));
+        && Lists.reverse(
+                EphemeralRules.messages(new FlowMod(FlowMod.Command.DELETE, rule, false), egress()))
+            .stream()
+            .allMatch(sender);
+  }
+
+  /**
+   * Removes the ephemeral rules if they may hide a stored rule of another app, in a table that both
+   * share. Their app then gets an error when it adds them again.
+   */
+  public void makeRoomFor(FlowRule stored) {
+    if (ephemeral.mayClashWith(stored, view)) {
+      onEventLoop(() -> removeEphemeral(0, 0));
+    }
   }
 
   @Override

@@ -2,19 +2,21 @@ package io.vantage.runtime.hosts;
 
 import com.google.common.collect.Iterables;
 import io.vantage.model.Host;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
-import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.runtime.delivery.PacketRouter;
 import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides whether to believe a reply to one of the {@link HostProbes}. Thread-safe.
@@ -54,23 +56,22 @@ public record ProbeReplyFilter(NetworkView view, PacketRouter router) {
     return (isAwaited || answersSearch || HostProbes.isKnown(claim, topology)) && !isBlocked(reply);
   }
 
-  /** Returns whether the first stored rule for the sender's port or MAC address drops the reply. */
+  /** Returns whether any owner's rule for the sender's port or MAC address would drop the reply. */
   private boolean isBlocked(PacketIn reply) {
     PacketFields fields = new PacketFields(reply);
+    Set<List<Object>> decided = new HashSet<>();
     return view
-        .flows(reply.dpid(), entry -> selectsSender(entry) && fields.meets(entry.rule().match()))
+        .flows(
+            reply.dpid(),
+            entry -> entry.state() == FlowState.ADDED && fields.meets(entry.rule().match()))
         .stream()
-        .findFirst()
-        .filter(entry -> entry.rule().drops())
-        .isPresent();
-  }
-
-  private static boolean selectsSender(FlowEntry entry) {
-    FlowRule rule = entry.rule();
-    return entry.state() == FlowState.ADDED
-        && rule.purpose().kind() == Purpose.Kind.REQUESTED
-        && rule.table() <= Stage.FORWARDING.ordinal()
-        && (rule.match().get(Field.IN_PORT).isPresent()
-            || rule.match().get(Field.ETH_SRC).isPresent());
+        .map(FlowEntry::rule)
+        .filter(rule -> rule.table() <= Stage.FORWARDING.ordinal() || AppStage.isOwn(rule.table()))
+        .filter(rule -> decided.add(List.of(rule.owner(), rule.table())))
+        .anyMatch(
+            rule ->
+                rule.drops()
+                    && (rule.match().get(Field.IN_PORT).isPresent()
+                        || rule.match().get(Field.ETH_SRC).isPresent()));
   }
 }

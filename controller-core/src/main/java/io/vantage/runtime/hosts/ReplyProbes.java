@@ -138,6 +138,7 @@ public final class ReplyProbes {
     SwitchHandle sw = switches.active(request.host.location().dpid()).orElseThrow();
     FlowRule capture =
         FlowRule.on(sw.id())
+            .table(0)
             .priority(TableLayout.PROBE_PRIORITY)
             .match(request.replies())
             .output(PortNumbers.CONTROLLER)

@@ -48,6 +48,7 @@ class MatchFieldTest {
 
   private static FlowKey keyOf(String prefix, long metadata, long mac) {
     return FlowRule.on(new DatapathId(1))
+        .table(0)
         .match(
             MatchField.IPV4,
             Field.IP_DST.is(IpPrefix.parse(prefix)),

@@ -42,7 +42,7 @@ class LocalViewTest {
     Topology first = test.view().topology();
 
     assertThat(test.view().topology()).isSameAs(first);
-    test.apply(new NetworkCommand.AddFlows(dpid, List.of(FlowRule.on(dpid).build())));
+    test.apply(new NetworkCommand.AddFlows(dpid, List.of(FlowRule.on(dpid).table(0).build())));
     assertThat(test.view().topology()).isSameAs(first);
     test.apply(
         new NetworkCommand.UpdateHost(
@@ -60,7 +60,7 @@ class LocalViewTest {
   void shouldShowASwitchWhoseAssignmentArrivesLater() {
     LocalView late = new LocalView(FakeCluster.partitionIds(2));
     DatapathId dpid = new DatapathId(3);
-    FlowRule rule = FlowRule.on(dpid).build();
+    FlowRule rule = FlowRule.on(dpid).table(0).build();
     NetworkStateMachine machine = late.stateMachine(PartitionId.data(2));
     machine.apply(1, 1, 0, NetworkTypes.CODEC.encode(TestNetwork.connectCommand(dpid, 1)));
     machine.apply(
@@ -109,7 +109,7 @@ class LocalViewTest {
       for (int number = 1; number <= (up ? 8 : 3); number++) {
         ports.add(TestNetwork.port(dpid, number, up));
       }
-      FlowRule rule = FlowRule.on(dpid).cookie(round).output(round).build();
+      FlowRule rule = FlowRule.on(dpid).table(0).cookie(round).output(round).build();
       test.apply(
           new NetworkCommand.ConnectSwitch(
               TestNetwork.connectCommand(dpid, 0).description(), ports),
@@ -134,6 +134,7 @@ class LocalViewTest {
       for (FlowEntry entry : test.view().flows(dpid)) {
         FlowRule expected =
             FlowRule.on(dpid)
+                .table(0)
                 .cookie(entry.rule().cookie())
                 .output((int) entry.rule().cookie())
                 .build();

@@ -169,12 +169,12 @@ class MoveTest {
   }
 
   private static FlowRule rule(int priority) {
-    return FlowRule.on(DPID).priority(priority).output(1).owner("test").build();
+    return FlowRule.on(DPID).table(0).priority(priority).output(1).owner("test").build();
   }
 
   /** One that is there from the beginning to the end. */
   private static FlowRule kept(int number) {
-    return FlowRule.on(DPID).priority(40_000 + number).output(1).owner(OWNER).build();
+    return FlowRule.on(DPID).table(0).priority(40_000 + number).output(1).owner(OWNER).build();
   }
 
   private void submit(NetworkCommand command) {

@@ -94,7 +94,7 @@ class NetworkStateMachineTest {
   }
 
   private static FlowRule rule(int priority, int output) {
-    return FlowRule.on(A).priority(priority).match(MatchField.ARP).output(output).build();
+    return FlowRule.on(A).table(0).priority(priority).match(MatchField.ARP).output(output).build();
   }
 
   private static NetworkCommand.AddFlows add(FlowRule... rules) {
@@ -124,7 +124,7 @@ class NetworkStateMachineTest {
         P1, TestNetwork.updatePort(TestNetwork.port(stranger, 1, true)), "ports of " + text);
     assertRejected(
         P1,
-        new NetworkCommand.AddFlows(stranger, List.of(FlowRule.on(stranger).build())),
+        new NetworkCommand.AddFlows(stranger, List.of(FlowRule.on(stranger).table(0).build())),
         "flow rule for " + text);
     assertRejected(
         P1,
@@ -205,7 +205,7 @@ class NetworkStateMachineTest {
   void shouldRefuseAMixOfSwitchesAsAWhole() {
     assertRejected(
         P1,
-        add(rule(1, 1), FlowRule.on(B).build()),
+        add(rule(1, 1), FlowRule.on(B).table(0).build()),
         "a command for switch 0000000000000001 holds one for switch 0000000000000002");
     assertThat(view.flows(A)).isEmpty();
   }

@@ -78,7 +78,7 @@ class NetworkTypesTest {
     DatapathId dpid = new DatapathId(1);
     Set<InetAddress> both = Set.of(plain, mapped);
     Host host = new Host(new MacAddress(1), 0, both, new ConnectPoint(dpid, 1), 0);
-    FlowRule.Builder rule = FlowRule.on(dpid);
+    FlowRule.Builder rule = FlowRule.on(dpid).table(0);
     for (int length : List.of(128, 120)) {
       MatchField from = Field.IP_SRC.is(new IpPrefix(mapped, length));
       rule.match(MatchField.IPV6, from);

@@ -71,9 +71,9 @@ class PartitionCopyTest {
 
   @Test
   void shouldOmitWhatIsRemovedOrExpires() {
-    FlowRule kept = FlowRule.on(SWITCH).priority(1).build();
-    FlowRule leaving = FlowRule.on(SWITCH).priority(2).build();
-    FlowRule timed = FlowRule.on(SWITCH).idleTimeoutSeconds(10).build();
+    FlowRule kept = FlowRule.on(SWITCH).table(0).priority(1).build();
+    FlowRule leaving = FlowRule.on(SWITCH).table(0).priority(2).build();
+    FlowRule timed = FlowRule.on(SWITCH).table(0).idleTimeoutSeconds(10).build();
     apply(0, TestNetwork.connectCommand(SWITCH, 1));
     apply(0, new AddFlows(SWITCH, List.of(kept, leaving, timed)));
     apply(0, new RemoveFlows(SWITCH, List.of(leaving.key())));
@@ -125,7 +125,8 @@ class PartitionCopyTest {
   }
 
   private void addRule(int partition, long move) {
-    AddFlows add = new AddFlows(SWITCH, List.of(FlowRule.on(SWITCH).priority(++rules).build()));
+    AddFlows add =
+        new AddFlows(SWITCH, List.of(FlowRule.on(SWITCH).table(0).priority(++rules).build()));
     apply(partition, move == 0 ? add : new AfterMove(move, add));
   }
 

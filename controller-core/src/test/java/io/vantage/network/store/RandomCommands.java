@@ -103,6 +103,7 @@ final class RandomCommands {
 
   private FlowRule rule(DatapathId dpid) {
     return FlowRule.on(dpid)
+        .table(0)
         .priority(random.nextInt(3))
         .match(Field.IN_PORT.is(1 + random.nextInt(2)))
         .output(1 + random.nextInt(2))

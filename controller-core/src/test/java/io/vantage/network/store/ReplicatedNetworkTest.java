@@ -163,7 +163,7 @@ class ReplicatedNetworkTest {
     String owner = "x".repeat(60);
     List<FlowRule> rules =
         IntStream.range(0, 15_000)
-            .mapToObj(i -> FlowRule.on(new DatapathId(1)).priority(i).owner(owner).build())
+            .mapToObj(i -> FlowRule.on(new DatapathId(1)).table(0).priority(i).owner(owner).build())
             .toList();
 
     assertThat(NetworkCommands.addFlows(rules)).hasSizeGreaterThan(20);
@@ -182,6 +182,7 @@ class ReplicatedNetworkTest {
 
   private static FlowRule rule(DatapathId dpid, int number) {
     return FlowRule.on(dpid)
+        .table(0)
         .priority(number)
         .match(Field.IN_PORT.is(number + 1))
         .actions(new Action.Output(1))

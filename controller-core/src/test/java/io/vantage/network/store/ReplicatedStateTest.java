@@ -104,7 +104,7 @@ class ReplicatedStateTest {
     nodes.get(0).submit(new NetworkCommand.AssignSwitch(SWITCH, P1), nodes);
     nodes.get(1).submit(TestNetwork.connectCommand(SWITCH, 4), nodes);
     for (int i = 0; i < 30; i++) {
-      FlowRule rule = FlowRule.on(SWITCH).priority(i).output(1).build();
+      FlowRule rule = FlowRule.on(SWITCH).table(0).priority(i).output(1).build();
       Node writer = nodes.get(i % 3);
       writer.submit(new NetworkCommand.AddFlows(SWITCH, List.of(rule)), nodes);
       assertThat(nodes)
@@ -155,7 +155,7 @@ class ReplicatedStateTest {
     nodes.get(0).submit(new NetworkCommand.AssignSwitch(SWITCH, P1), nodes);
     nodes.get(0).submit(TestNetwork.connectCommand(SWITCH, 4), nodes);
     nodes.get(2).cluster().close();
-    FlowRule rule = FlowRule.on(SWITCH).output(1).build();
+    FlowRule rule = FlowRule.on(SWITCH).table(0).output(1).build();
     Receipt missed =
         get(nodes.get(0).network().submit(new NetworkCommand.AddFlows(SWITCH, List.of(rule))));
 

@@ -84,7 +84,14 @@ final class SampleCommands {
         new NetworkCommand.UpdateHostAtSwitch(
             new Host(MAC, 0, Set.of(), new ConnectPoint(SWITCH, 1), 1)),
         new NetworkCommand.AddOwnFlows(
-            SWITCH, List.of(FlowRule.on(SWITCH).actions(new Action.Exit()).build())));
+            SWITCH, List.of(FlowRule.on(SWITCH).table(0).actions(new Action.Exit()).build())),
+        new NetworkCommand.AddAppFlows(
+            SWITCH,
+            List.of(
+                FlowRule.on(SWITCH)
+                    .actions(new Action.Push(Field.REG0), new Action.Pop(Field.REG1))
+                    .build()),
+            List.of("app")));
   }
 
   private static List<NetworkCommand> conditional() {
@@ -150,7 +157,8 @@ final class SampleCommands {
         new NetworkCommand.UpdateHost(host),
         new NetworkCommand.RemoveAddresses(host, Set.of(ADDRESS4)),
         new NetworkCommand.RemoveHost(SWITCH, MAC, 0, 300),
-        new NetworkCommand.AddFlows(SWITCH, List.of(fullRule(), FlowRule.on(SWITCH).build())),
+        new NetworkCommand.AddFlows(
+            SWITCH, List.of(fullRule(), FlowRule.on(SWITCH).table(0).build())),
         new NetworkCommand.RemoveFlows(SWITCH, keys()),
         new NetworkCommand.ReportFlows(
             SWITCH,

@@ -14,9 +14,10 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand.ForgetState;
 import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppCounter;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import java.time.Clock;
@@ -45,20 +46,20 @@ class AppStateTest {
           port -> true,
           new DefaultSettings(),
           TimeSource.real(Clock.systemUTC()));
-  private AppContext context;
+  private InternalContext context;
 
   @BeforeEach
   void start() {
     dispatcher.start(
         List.of(
-            new App() {
+            new InternalApp() {
               @Override
               public String name() {
                 return "mine";
               }
 
               @Override
-              public void start(AppContext given) {
+              public void start(InternalContext given) {
                 context = given;
               }
             }));
@@ -132,14 +133,14 @@ class AppStateTest {
   void shouldLetAnInstalledAppWaitForAnUpdateOnItsOwnThread() {
     List<Optional<String>> results = new CopyOnWriteArrayList<>();
     App waiting =
-        new App() {
+        new InternalApp() {
           @Override
           public String name() {
             return "waiting";
           }
 
           @Override
-          public void start(AppContext given) {
+          public void start(InternalContext given) {
             AppMap<String> words = given.map("words", word -> word, word -> word);
             results.add(words.update("a", none -> Optional.of("first")).join());
           }
@@ -154,7 +155,7 @@ class AppStateTest {
   @Test
   void shouldChangeNothingAnyMoreOnceTheAppHasStopped() {
     DatapathId dpid = network.connect(1, PartitionId.data(1), 4);
-    FlowRule rule = FlowRule.on(dpid).owner("mine").build();
+    FlowRule rule = FlowRule.on(dpid).table(0).owner("mine").build();
 
     dispatcher.apps().stop("mine");
 

@@ -18,7 +18,8 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.Receipt;
 import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.RecordingChannel;
@@ -69,15 +70,15 @@ class IsolationTest {
   private final List<Integer> last = new CopyOnWriteArrayList<>();
   private final CountDownLatch release = new CountDownLatch(1);
 
-  private static App app(String name, Consumer<AppContext> start) {
-    return new App() {
+  private static App app(String name, Consumer<InternalContext> start) {
+    return new InternalApp() {
       @Override
       public String name() {
         return name;
       }
 
       @Override
-      public void start(AppContext context) {
+      public void start(InternalContext context) {
         start.accept(context);
       }
     };

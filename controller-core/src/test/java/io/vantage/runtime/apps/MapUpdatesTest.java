@@ -17,9 +17,9 @@ import io.vantage.concurrent.TimeSource;
 import io.vantage.kit.DefaultSettings;
 import io.vantage.network.store.LocalView;
 import io.vantage.network.store.ReplicatedNetwork;
-import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.simulator.junit.InVirtualTime;
@@ -47,7 +47,7 @@ class MapUpdatesTest {
   private final List<Node> nodes = new ArrayList<>();
   @TempDir Path directory;
 
-  private final class Node implements App {
+  private final class Node implements InternalApp {
     final AtomixCluster cluster;
     final Dispatcher dispatcher;
     AppMap<String> map;
@@ -73,7 +73,7 @@ class MapUpdatesTest {
     }
 
     @Override
-    public void start(AppContext given) {
+    public void start(InternalContext given) {
       map = given.map("words", word -> word, word -> word);
     }
 

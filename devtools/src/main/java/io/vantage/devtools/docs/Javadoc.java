@@ -1,5 +1,6 @@
 package io.vantage.devtools.docs;
 
+import io.vantage.annotation.PublicApi;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -9,31 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates the Javadoc for authors of apps. It covers the app API, the API of placement
- * strategies, and the test kit.
+ * Generates the Javadoc for authors of apps. It covers the types that are marked as {@link
+ * PublicApi}, and the test kit.
  */
 final class Javadoc {
-  private static final List<String> MODULES = List.of("controller-core", "seer-election");
-  private static final List<String> PACKAGES =
-      Stream.of(
-              "northbound",
-              "model",
-              "model.rule",
-              "model.counters",
-              "model.layout",
-              "model.packet",
-              "network",
-              "network.topology",
-              "network.names",
-              "path",
-              "cluster",
-              "seer.placement")
-          .map("io.vantage."::concat)
-          .toList();
+  private static final List<String> MODULES = List.of("controller-core", "seer-election", "apps");
 
   /**
    * Matches the files of the test kit and the classes that it uses. They are in the test sources.
@@ -55,11 +39,15 @@ final class Javadoc {
     List<String> arguments = new ArrayList<>(List.of("-quiet", "-Xdoclint:reference"));
     arguments.addAll(List.of("-encoding", "UTF-8", "-d", folder.toString()));
     arguments.addAll(List.of("-doctitle", "Vantage for apps", "-windowtitle", "Vantage"));
-    arguments.add(
-        MODULES.stream()
-            .map(module -> projectRoot.resolve(module + "/src/main/java").toString())
-            .collect(Collectors.joining(":", "--source-path=", "")));
-    arguments.addAll(PACKAGES);
+    for (String module : MODULES) {
+      try (Stream<Path> files = Files.walk(projectRoot.resolve(module + "/src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          if (Files.readString(file).contains("\n@PublicApi\n")) {
+            arguments.add(file.toString());
+          }
+        }
+      }
+    }
     try (Stream<Path> tests = Files.walk(projectRoot.resolve("controller-core/src/test/java"))) {
       tests
           .filter(file -> isInTestKit(projectRoot.relativize(file)))

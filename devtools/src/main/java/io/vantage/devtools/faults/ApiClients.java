@@ -237,6 +237,7 @@ final class ApiClients {
     DatapathId dpid = ring.switches.get(number % ring.switches.size()).id();
     FlowRule rule =
         FlowRule.on(dpid)
+            .table(0)
             .priority(1000)
             .match(Field.ETH_DST.is(new MacAddress(number + 1)))
             .actions(

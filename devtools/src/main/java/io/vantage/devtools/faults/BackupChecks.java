@@ -129,7 +129,13 @@ final class BackupChecks {
       DatapathId dpid = ring.switches.get(i % ring.switches.size()).id();
       Match match = Match.of(Field.ETH_DST.is(new MacAddress(i + 1)));
       rules.add(
-          FlowRule.on(dpid).priority(900).match(match).cookie(variant % 3).owner(OWNER).build());
+          FlowRule.on(dpid)
+              .table(0)
+              .priority(900)
+              .match(match)
+              .cookie(variant % 3)
+              .owner(OWNER)
+              .build());
       entries.put(new StateKey(OWNER, StateKey.ofMap("m"), "k" + i), "v" + variant % 3);
     }
     DesiredState state =

@@ -97,6 +97,7 @@ class PagePictures {
               .map(
                   match ->
                       FlowRule.on(new DatapathId(5))
+                          .table(0)
                           .match(MatchText.parse(match))
                           .owner("lab")
                           .build())

@@ -263,7 +263,11 @@ class PageTest {
     assertThat(map.has("bad")).isFalse();
 
     FlowRule drop =
-        FlowRule.on(new DatapathId(6)).match(MatchText.parse("icmp")).owner("wall").build();
+        FlowRule.on(new DatapathId(6))
+            .table(0)
+            .match(MatchText.parse("icmp"))
+            .owner("wall")
+            .build();
     CommandLoad.addRules(cluster.clients().get(1), List.of(drop), Optional.empty());
     try {
       awaitText("trace-verdict", "^. h1 cannot reach h6, because.*s6");

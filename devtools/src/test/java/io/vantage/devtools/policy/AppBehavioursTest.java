@@ -31,11 +31,13 @@ class AppBehavioursTest {
 
       for (String line : Files.readAllLines(OUTCOMES)) {
         String name = line.split(" ")[0];
-        String outcome = fabric.request(app, "POST", "try/" + name, "").body();
-        assertThat(name + " " + outcome.replace("\"", "")).isEqualTo(line);
+        Object outcome = fabric.request(app, "POST", "try/" + name, "").body();
+        assertThat(name + " " + outcome).isEqualTo(line);
         fabric.rest();
       }
-      assertThat(fabric.request(app, "POST", "try/intent", "").body()).contains("INSTALLED");
+      assertThat(fabric.request(app, "POST", "try/intent", "").body())
+          .asString()
+          .contains("INSTALLED");
     }
   }
 }

@@ -123,6 +123,7 @@ public final class BaseRules {
 
   private static FlowRule.Builder toController(DatapathId dpid, String packets) {
     return FlowRule.on(dpid)
+        .table(0)
         .purpose(Purpose.plumbing(packets))
         .output(PortNumbers.CONTROLLER)
         .owner(OWNER);

@@ -147,7 +147,7 @@ final class FlowLedger {
   }
 
   boolean hasEgress() {
-    return !egress.ports().isEmpty();
+    return !egress.equals(Egress.NONE);
   }
 
   /**

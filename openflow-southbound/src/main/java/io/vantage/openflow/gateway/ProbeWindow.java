@@ -79,6 +79,7 @@ final class ProbeWindow {
     if (openWindows > 0 && context.isMaster()) {
       FlowRule rule =
           FlowRule.on(context.dpid())
+              .table(0)
               .priority(0xffff)
               .match(MatchField.LLDP, Field.ETH_DST.is(SwitchDiscovery.GUEST_ADDRESS))
               .output(PortNumbers.CONTROLLER)

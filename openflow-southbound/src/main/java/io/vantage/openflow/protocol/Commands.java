@@ -37,7 +37,8 @@ public final class Commands {
   private static final int ALL_TABLES = 0xff;
   private static final int ANY_GROUP = -1;
   private static final int NO_PORT = 0xffff;
-  private static final FlowRule ANY_RULE = FlowRule.on(new DatapathId(0)).priority(0).build();
+  private static final FlowRule ANY_RULE =
+      FlowRule.on(new DatapathId(0)).table(0).priority(0).build();
 
   private static final int DROP_BAND = 1;
   private static final int KBPS = 1;
@@ -170,7 +171,7 @@ public final class Commands {
     long cookieMask = v10 ? 0 : in.readLong();
     int table = v10 ? 0 : in.readUnsignedByte();
     int command = v10 ? in.readUnsignedShort() : in.readUnsignedByte();
-    FlowRule.Builder rule = FlowRule.on(dpid).cookie(cookie).owner("");
+    FlowRule.Builder rule = FlowRule.on(dpid).table(0).cookie(cookie).owner("");
     rule.idleTimeoutSeconds(in.readUnsignedShort())
         .hardTimeoutSeconds(in.readUnsignedShort())
         .priority(in.readUnsignedShort());

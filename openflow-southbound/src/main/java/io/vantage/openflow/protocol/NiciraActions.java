@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.ActionType;
+import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FieldSlice;
 import io.vantage.model.rule.Nat;
 import java.net.Inet6Address;
@@ -30,6 +31,8 @@ final class NiciraActions {
   private static final int LOAD = 7;
   private static final int BUNDLE = 12;
   private static final int RESUBMIT_TABLE = 14;
+  private static final int PUSH = 27;
+  private static final int POP = 28;
   private static final int CONNTRACK = 35;
   private static final int NAT = 36;
 
@@ -59,6 +62,10 @@ final class NiciraActions {
       begin(MOVE, out).writeShort(move.to().bits());
       out.writeShort(move.from().offset()).writeShort(move.to().offset());
       out.writeInt(Oxm.header(move.from().field())).writeInt(Oxm.header(move.to().field()));
+    } else if (action instanceof Action.Push push) {
+      writeRegister(push.register(), begin(PUSH, out));
+    } else if (action instanceof Action.Pop pop) {
+      writeRegister(pop.register(), begin(POP, out));
     } else if (action instanceof Action.Bundle bundle) {
       begin(BUNDLE, out).writeInt(HASH_BY_CONNECTION).writeShort(bundle.basis());
       out.writeInt(MEMBERS_ARE_PORTS).writeShort(bundle.members().size()).writeZero(10);
@@ -76,6 +83,19 @@ final class NiciraActions {
 
   private static ByteBuf begin(int subtype, ByteBuf out) {
     return out.writeShort(Actions.EXPERIMENTER).writeShort(0).writeInt(NICIRA).writeShort(subtype);
+  }
+
+  private static void writeRegister(Field register, ByteBuf out) {
+    out.writeShort(0).writeInt(Oxm.header(register)).writeShort(register.width());
+  }
+
+  private static Field readRegister(ByteBuf in) {
+    int offset = in.readUnsignedShort();
+    Field field = Oxm.field(in.readInt());
+    if (offset != 0 || in.readUnsignedShort() != field.width()) {
+      throw new UnsupportedFeatureException("push or pop of a part of a field");
+    }
+    return field;
   }
 
   private static void write(Action.Conntrack action, ByteBuf out) {
@@ -130,6 +150,8 @@ final class NiciraActions {
             new FieldSlice(Oxm.field(in.readInt()), fromOffset, bits),
             new FieldSlice(Oxm.field(in.readInt()), toOffset, bits));
       }
+      case PUSH -> new Action.Push(readRegister(in));
+      case POP -> new Action.Pop(readRegister(in));
       case BUNDLE -> readBundle(in);
       case CONNTRACK -> readConntrack(in);
       default ->

@@ -183,9 +183,9 @@ class OpenVSwitchTest {
 
   private void bundles() throws Exception {
     await().until(() -> channel.eventLoop().submit(channel::hasBundles).get());
-    FlowRule first = FlowRule.on(channel.dpid()).priority(1).output(1).build();
-    FlowRule second = FlowRule.on(channel.dpid()).priority(2).output(1).build();
-    FlowRule bad = FlowRule.on(channel.dpid()).priority(3).output(0xffffff05).build();
+    FlowRule first = FlowRule.on(channel.dpid()).table(0).priority(1).output(1).build();
+    FlowRule second = FlowRule.on(channel.dpid()).table(0).priority(2).output(1).build();
+    FlowRule bad = FlowRule.on(channel.dpid()).table(0).priority(3).output(0xffffff05).build();
 
     check(
         "errors of a bundle",
@@ -243,7 +243,7 @@ class OpenVSwitchTest {
       many.add(
           new FlowMod(
               FlowMod.Command.ADD,
-              FlowRule.on(channel.dpid()).priority(i).output(1).build(),
+              FlowRule.on(channel.dpid()).table(0).priority(i).output(1).build(),
               false));
     }
     confirm(many.toArray(SwitchMessage[]::new));
@@ -259,8 +259,8 @@ class OpenVSwitchTest {
   }
 
   private void errors() throws Exception {
-    FlowRule good = FlowRule.on(channel.dpid()).build();
-    FlowRule bad = FlowRule.on(channel.dpid()).priority(7).output(0xffffff05).build();
+    FlowRule good = FlowRule.on(channel.dpid()).table(0).build();
+    FlowRule bad = FlowRule.on(channel.dpid()).table(0).priority(7).output(0xffffff05).build();
     Map<Integer, SwitchError> errors =
         get(channel.sendAndConfirm(List.of(add(good, false), add(bad, false), add(good, false))));
     check("positions of errors", errors.keySet(), Set.of(1));
@@ -268,7 +268,8 @@ class OpenVSwitchTest {
   }
 
   private void packets() throws Exception {
-    FlowRule miss = FlowRule.on(channel.dpid()).priority(0).output(PortNumbers.CONTROLLER).build();
+    FlowRule miss =
+        FlowRule.on(channel.dpid()).table(0).priority(0).output(PortNumbers.CONTROLLER).build();
     confirm(SwitchMessage.DeleteByCookie.ALL, add(miss, false));
     byte[] frame = new byte[60];
     frame[12] = 0x12;
@@ -310,7 +311,7 @@ class OpenVSwitchTest {
   }
 
   private void removal() throws Exception {
-    FlowRule rule = FlowRule.on(channel.dpid()).priority(77).cookie(5).build();
+    FlowRule rule = FlowRule.on(channel.dpid()).table(0).priority(77).cookie(5).build();
     confirm(add(rule, true));
     ovs("ovs-ofctl", "-O", ofctl(), "del-flows", BRIDGE);
     RecordingListener.Event event;

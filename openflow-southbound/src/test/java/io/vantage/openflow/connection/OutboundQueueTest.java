@@ -52,7 +52,7 @@ class OutboundQueueTest extends ServerTest {
   }
 
   private static SwitchMessage numbered(int number) {
-    FlowRule rule = FlowRule.on(new DatapathId(1)).cookie(number).build();
+    FlowRule rule = FlowRule.on(new DatapathId(1)).table(0).cookie(number).build();
     return new FlowMod(FlowMod.Command.ADD, rule, false);
   }
 

@@ -36,7 +36,8 @@ class RequestTest extends ServerTest {
   private static final DatapathId DPID = new DatapathId(1);
 
   private static FlowMod add(int priority) {
-    return new FlowMod(FlowMod.Command.ADD, FlowRule.on(DPID).priority(priority).build(), false);
+    return new FlowMod(
+        FlowMod.Command.ADD, FlowRule.on(DPID).table(0).priority(priority).build(), false);
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
@@ -126,7 +127,7 @@ class RequestTest extends ServerTest {
   void shouldSendTheRestOfABatchWhenOneMessageCannotBeExpressed() throws Exception {
     try (RawSwitch peer = new RawSwitch(address()).handshake10(1)) {
       SwitchChannel channel = listener.connected();
-      FlowRule group = FlowRule.on(DPID).actions(new Action.ToGroup(1)).build();
+      FlowRule group = FlowRule.on(DPID).table(0).actions(new Action.ToGroup(1)).build();
       CompletableFuture<Map<Integer, SwitchError>> batch =
           channel.sendAndConfirm(
               List.of(add(1), new FlowMod(FlowMod.Command.ADD, group, false), add(3)));

@@ -124,6 +124,7 @@ class GatewaySwitchTest implements GatewaySwitch.Client {
 
   private static FlowRule rule(int number) {
     return FlowRule.on(DPID)
+        .table(0)
         .priority(number)
         .match(Field.IN_PORT.is(2))
         .cookie(new SplittableRandom(number).nextLong())

@@ -46,7 +46,8 @@ class FlowRoundTripTest {
   static List<FlowRule> rulesOfVersion13() {
     List<FlowRule> rules = new ArrayList<>(SampleRules.ofVersion13(DPID));
     Stream.of(Field.values())
-        .forEach(field -> rules.add(FlowRule.on(DPID).match(SampleMatch.on(field)).build()));
+        .forEach(
+            field -> rules.add(FlowRule.on(DPID).table(0).match(SampleMatch.on(field)).build()));
     SampleMessages.ACTIONS.forEach(
         actions -> rules.add(RuleText.parse(DPID, "actions=" + actions, TargetSwitch.ANY).build()));
     return rules;
@@ -117,6 +118,7 @@ class FlowRoundTripTest {
   void shouldWriteAndReadThePoppingOfATag() {
     FlowRule rule =
         FlowRule.on(DPID)
+            .table(0)
             .owner("")
             .match(Field.VLAN_VID.is(5))
             .actions(new Action.PopVlan(), new Action.Output(1))
@@ -146,7 +148,7 @@ class FlowRoundTripTest {
   }
 
   static Stream<FlowRule> rulesBeyondVersion10() {
-    FlowRule.Builder base = FlowRule.on(DPID);
+    FlowRule.Builder base = FlowRule.on(DPID).table(0);
     MacAddress mac = new MacAddress(1);
     Stream<FlowRule> matches =
         Stream.of(
@@ -158,7 +160,7 @@ class FlowRoundTripTest {
                 Match.of(MatchField.IPV6, Field.IP_DST.is(IpPrefix.parse("::1"))),
                 Match.of(MatchField.IPV6, Field.IP_PROTO.is(6)),
                 Match.of(MatchField.ARP, Field.ARP_SHA.is(mac)))
-            .map(match -> FlowRule.on(DPID).match(match).build());
+            .map(match -> FlowRule.on(DPID).table(0).match(match).build());
     Stream<FlowRule> actions =
         Stream.of(
                 new Action.Output(0xff01),
@@ -168,11 +170,11 @@ class FlowRoundTripTest {
                 new Action.DecrementTtl(),
                 new Action.SetField(Field.IP_SRC.is(IpPrefix.parse("::1"))),
                 new Action.SetField(Field.ARP_OP.is(1)))
-            .map(action -> FlowRule.on(DPID).actions(action).build());
+            .map(action -> FlowRule.on(DPID).table(0).actions(action).build());
     Stream<FlowRule> others =
         Stream.of(
             FlowRule.on(DPID).table(1).build(),
-            FlowRule.on(DPID).meter(1).build(),
+            FlowRule.on(DPID).table(0).meter(1).build(),
             base.gotoTable(1).build());
     return Stream.of(matches, actions, others).flatMap(s -> s);
   }

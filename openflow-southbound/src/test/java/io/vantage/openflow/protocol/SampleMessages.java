@@ -43,6 +43,7 @@ final class SampleMessages {
       new PacketIn(DPID, 7, 258, PacketIn.ACTION, 5, 170, new byte[] {1, 2, 3});
   static final FlowRule RULE =
       FlowRule.on(DPID)
+          .table(0)
           .priority(100)
           .match(Field.IN_PORT.is(7), MatchField.IPV4, MatchField.TCP, Field.TCP_DST.is(80))
           .actions(new Action.SetField(Field.TCP_DST.is(8080)), new Action.Output(2))
@@ -72,7 +73,7 @@ final class SampleMessages {
           "clear_actions,write_actions(dec_ttl,output:3),write_metadata:0x10/0xf0",
           "load:5->reg1[4..9],move:eth_src[0..15]->reg2[16..31],resubmit(3,7),resubmit:2,pop_queue",
           "bundle(symmetric_l3l4+udp,7,hrw,ofport,members:1,2,3)",
-          "ct(commit,force,table=3,zone=9,exec(set_field:1->ct_mark)),ct_clear,ct(nat),exit",
+          "ct(commit,force,table=3,zone=9,exec(set_field:1->ct_mark)),ct_clear,ct(nat),push:reg0[],pop:reg1[],exit",
           "ct(commit,nat(src=10.0.0.1-10.0.0.9:100-200,random)),ct(commit,nat(dst=[fd00::1]:80))");
 
   private SampleMessages() {}

@@ -71,7 +71,11 @@ public final class SampleRules {
   }
 
   private static FlowRule.Builder rule(DatapathId dpid, int number) {
-    return FlowRule.on(dpid).priority(number).cookie(0x5641_0000_0000_0000L | number).owner("");
+    return FlowRule.on(dpid)
+        .table(0)
+        .priority(number)
+        .cookie(0x5641_0000_0000_0000L | number)
+        .owner("");
   }
 
   private static Action.Output out(int port) {

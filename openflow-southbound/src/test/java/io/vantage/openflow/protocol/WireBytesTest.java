@@ -34,6 +34,7 @@ class WireBytesTest {
 
   private static final FlowRule RULE =
       FlowRule.on(DPID)
+          .table(0)
           .priority(100)
           .match(Field.IN_PORT.is(1), Field.ETH_DST.is(new MacAddress(0x0200_0000_0005L)))
           .output(2)

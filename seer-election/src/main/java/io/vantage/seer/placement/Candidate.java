@@ -1,5 +1,6 @@
 package io.vantage.seer.placement;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.ReplicaId;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param parts the components of the score by name, in milliseconds, in display order
  * @param note why the replica has no score or may not lead, or an empty string
  */
+@PublicApi
 public record Candidate(ReplicaId replica, double score, Map<String, Double> parts, String note) {
   /** Orders the best first and those without a score last. */
   public static final Comparator<Candidate> BEST_FIRST =

@@ -1,5 +1,6 @@
 package io.vantage.seer.placement;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 
@@ -13,6 +14,7 @@ import io.vantage.cluster.ReplicaId;
  * @param delayMillis the time from the request's arrival at the source until the commit was known
  *     there
  */
+@PublicApi
 public record CommitReport(
     PartitionId partition, ReplicaId leader, double atMillis, double delayMillis) {
   /** Returns whether the delay and the time are possible. */

@@ -1,9 +1,11 @@
 package io.vantage.seer.placement;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 
 /** A decision about the leadership of a partition, with its reason. */
+@PublicApi
 public sealed interface Decision {
   PartitionId partition();
 

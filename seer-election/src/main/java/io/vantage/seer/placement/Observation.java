@@ -1,6 +1,7 @@
 package io.vantage.seer.placement;
 
 import com.google.common.collect.Maps;
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
@@ -22,6 +23,7 @@ import java.util.Map;
  *     leads
  * @param packetInRates the packet-ins per second, for each switch whose master is this replica
  */
+@PublicApi
 public record Observation(
     ReplicaId replica,
     double atMillis,

@@ -1,5 +1,6 @@
 package io.vantage.seer.placement;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 
@@ -8,4 +9,5 @@ import io.vantage.model.DatapathId;
  *
  * @param reason one sentence for users
  */
+@PublicApi
 public record Reassignment(DatapathId dpid, PartitionId to, String reason) {}

@@ -1,5 +1,6 @@
 package io.vantage.seer.placement;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
@@ -18,6 +19,7 @@ import java.util.function.BiFunction;
  * @param sick the replicas for which a majority waits much longer than for each other
  * @param partitions the partitions whose leadership may be transferred
  */
+@PublicApi
 public record Situation(
     double nowMillis,
     List<ReplicaId> replicas,

@@ -1,5 +1,6 @@
 package io.vantage.seer.placement;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
  * <p>{@link Placement} checks the input, so all values are finite and not negative. Any value may
  * be missing.
  */
+@PublicApi
 public interface Strategy {
 
   /**

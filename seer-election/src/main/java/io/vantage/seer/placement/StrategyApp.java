@@ -1,5 +1,6 @@
 package io.vantage.seer.placement;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 
@@ -13,6 +14,7 @@ import io.vantage.northbound.AppContext;
  * cluster, or needs more than 100 ms for a round of calls. Its transfers obey the same limits as
  * those of every strategy.
  */
+@PublicApi
 public interface StrategyApp extends App, Strategy {
   /** Does nothing by default. Override it to use settings or shared state. */
   @Override

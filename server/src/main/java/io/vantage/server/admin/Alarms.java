@@ -92,6 +92,11 @@ public record Alarms(
                         AlarmKind.APP_CRASHED,
                         "app %s does not run, but its rules stay in force. Start it again, or remove them with 'vantage app stop %1$s'"
                             .formatted(app))));
+    apps.local.composer.conflicts.all().stream()
+        .filter(conflict -> isPresent(conflict.winner()) && isPresent(conflict.loser()))
+        .forEach(
+            conflict ->
+                alarms.add(alarm(Optional.empty(), AlarmKind.APP_CONFLICT, conflict.message())));
     unreadableFacts()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREADABLE_FACT, why)));
     versionAlarms
@@ -112,6 +117,16 @@ public record Alarms(
       }
     }
     return alarms;
+  }
+
+  private boolean isPresent(String owner) {
+    return apps.local.runs(owner)
+        || state.view().assignments().keySet().stream()
+            .anyMatch(
+                dpid ->
+                    DesiredRules.rulesOn(state.view(), dpid, rule -> rule.owner().equals(owner))
+                        .findAny()
+                        .isPresent());
   }
 
   private Stream<String> unreadableFacts() {

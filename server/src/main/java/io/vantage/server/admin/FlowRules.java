@@ -10,7 +10,7 @@ import com.google.common.collect.Sets;
 import io.vantage.apps.policy.RuleConflicts;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.Frames;
@@ -23,15 +23,18 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.RuleText;
+import io.vantage.network.AppTables;
+import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Confirmations;
-import io.vantage.network.Denials;
 import io.vantage.network.GatewayMode;
+import io.vantage.network.Network;
 import io.vantage.network.NetworkView;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StateKey;
 import io.vantage.network.names.Names;
 import io.vantage.network.store.NetworkCommands;
-import io.vantage.runtime.apps.PacketRequests;
+import io.vantage.network.topology.Topology;
+import io.vantage.runtime.apps.Composer;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.rules.FlowApi;
@@ -43,14 +46,15 @@ import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,19 +66,13 @@ public record FlowRules(
     SwitchRequests requests,
     AppControl apps) {
 
-  /**
-   * The copy of a drop rule never comes if that rule is removed at once, so the wait for it is
-   * short.
-   */
-  private static final int COPY_SECONDS = 2;
-
   private static final Comparator<FlowResponse> ORDER =
       Comparator.comparing(FlowResponse::dpid)
           .thenComparing(flow -> flow.rule().table())
           .thenComparing(flow -> -flow.rule().priority());
 
-  /** The commits of added rules, and warnings about those rules. */
-  public record Added(List<Commit> commits, List<String> warnings) {}
+  /** The keys under which rules were stored, their commits, and warnings about them. */
+  public record Added(List<FlowKey> keys, List<Commit> commits, List<String> warnings) {}
 
   /**
    * Returns the selected rules of some switches, with their counters.
@@ -129,21 +127,20 @@ public record FlowRules(
             .filter(
                 flow ->
                     !isOwner || !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
-            .filter(flow -> selected.test(FlowState.ADDED, apps.remote.withOwner(flow.rule())))
+            .filter(flow -> selected.test(FlowState.ADDED, apps.local.asAdded(flow.rule())))
             .map(
                 flow ->
                     FlowResponse.ofUnmanaged(
-                        apps.remote.withOwner(flow.rule()),
-                        flow,
-                        found.readAt(flow.rule().dpid())));
+                        apps.local.asAdded(flow.rule()), flow, found.readAt(flow.rule().dpid())));
     return Stream.concat(managed.stream(), others).sorted(ORDER).toList();
   }
 
   /** Commits rules. With a timeout, it also waits until the switches have confirmed them. */
-  public Added add(List<FlowRule> rules, Optional<Duration> confirmationTimeout) {
+  public Added add(List<FlowRule> requested, Optional<Duration> confirmationTimeout) {
     if (GatewayMode.isOn(state.view())) {
       throw ApiException.conflict(GatewayMode.EXPLANATION);
     }
+    List<FlowRule> rules = place(requested);
     requireLasting(rules);
     boolean isOfApps = rules.stream().map(FlowRule::owner).allMatch(FlowRules::isApp);
     List<String> warnings = new ArrayList<>(isOfApps ? List.of() : takeoverWarnings(rules));
@@ -155,13 +152,15 @@ public record FlowRules(
 
     List<Commit> commits =
         state.commitAll(
-            isOfApps ? NetworkCommands.addOwnFlows(rules) : NetworkCommands.addFlows(rules));
+            isOfApps
+                ? NetworkCommands.addAppFlows(rules, state.view())
+                : NetworkCommands.addFlows(rules));
     if (confirmationTimeout.isPresent()) {
       awaitSwitches(rules, commits, confirmationTimeout.get());
     }
     warnings.addAll(state.warnings(commits, missing -> missing.warnings(rules)));
     warnings.addAll(new RuleConflicts(state.view()).warnings(rules, FlowApi.COMMAND_LINE_OWNER));
-    return new Added(commits, warnings);
+    return new Added(Lists.transform(rules, FlowRule::key), commits, warnings);
   }
 
   /**
@@ -172,42 +171,75 @@ public record FlowRules(
     return !Set.of(FlowApi.COMMAND_LINE_OWNER, "rest", "web").contains(owner);
   }
 
+  /** Puts the rules of apps into their own tables. */
+  private List<FlowRule> place(List<FlowRule> rules) {
+    Topology topology = state.topology();
+    Map<String, Integer> tables = new HashMap<>();
+    try {
+      return rules.stream()
+          .map(
+              rule ->
+                  isApp(rule.owner())
+                          && (AppTables.meansOwn(rule.table()) || apps.local.runs(rule.owner()))
+                      ? AppTables.place(
+                          rule, tables.computeIfAbsent(rule.owner(), this::claimTable), topology)
+                      : AppTables.resolveAllow(rule, topology))
+          .toList();
+    } catch (CommandRejectedException e) {
+      throw ApiException.conflict(e.getMessage());
+    }
+  }
+
+  private int claimTable(String app) {
+    return Await.result(
+        AppTables.claim(state.network(), app, apps.local::runs),
+        Network.VIEW_TIMEOUT,
+        "the app has not got its flow table in time");
+  }
+
   private void awaitSwitches(List<FlowRule> rules, List<Commit> commits, Duration timeout) {
-    state.awaitApplied(commits, timeout);
-    RuleOwnership ownership = new RuleOwnership(state.view()::flow);
-    List<FlowRule> stored =
-        rules.stream()
-            .map(
-                rule ->
-                    isApp(rule.owner())
-                        ? ownership.find(rule.key(), rule.owner()).orElse(rule)
-                        : rule)
-            .toList();
-    new FlowConfirmation(
-            state.view(), confirmations, stored.stream().map(FlowRule::key).distinct().toList())
-        .await(state, commits, timeout);
-    Map<DatapathId, SwitchInfo> switches = state.topology().switches();
-    confirmations
-        .installed(
-            stored.stream()
-                .flatMap(rule -> Denials.keysOfCopies(switches.get(rule.dpid()), rule))
-                .distinct()
-                .toList())
-        .completeOnTimeout(List.of(), COPY_SECONDS, TimeUnit.SECONDS)
-        .join();
+    List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
+    new FlowConfirmation(state.view(), confirmations, keys).await(state, commits, timeout);
+    Await.result(
+        apps.local.composer.whenInForce(keys), Network.VIEW_TIMEOUT, "the replica is stopping");
   }
 
   /**
-   * Returns the keys of those of some rules that an app has added, and fails if one belongs to
-   * another owner.
+   * Returns the keys under which an app's rules are stored, without those that do not exist. Fails
+   * if one belongs to another owner.
    */
-  public List<FlowKey> ownKeys(List<FlowKey> keys, String app) {
-    keys.stream()
-        .filter(key -> state.view().flow(key).isEmpty())
+  public List<FlowKey> ownKeys(List<FlowKey> given, String app) {
+    NetworkView view = state.view();
+    Supplier<Stream<FlowKey>> placed =
+        () -> {
+          Optional<Integer> own = AppTables.of(view, app);
+          // The rules that an earlier release has stored are still in the table that they name.
+          return given.stream()
+              .map(
+                  key ->
+                      isOwnedBy(key, app)
+                          ? key
+                          : own.map(table -> AppTables.place(key, table, state.topology()))
+                              .orElse(key));
+        };
+    placed
+        .get()
+        .filter(key -> view.flow(key).isEmpty())
         .map(FlowKey::dpid)
         .distinct()
         .forEach(state::catchUp);
-    return new RuleOwnership(state.view()::flow).keysToRemove(keys, app);
+    List<FlowKey> keys = placed.get().toList();
+    keys.forEach(key -> RuleOwnership.requireOwnRule(view, key, app));
+    return keys.stream().filter(key -> isOwnedBy(key, app)).toList();
+  }
+
+  private boolean isOwnedBy(FlowKey key, String app) {
+    return state
+        .view()
+        .flow(key)
+        .filter(
+            entry -> entry.state() != FlowState.PENDING_REMOVE && entry.rule().owner().equals(app))
+        .isPresent();
   }
 
   private static boolean takesProbeReplies(FlowRule rule) {
@@ -222,7 +254,7 @@ public record FlowRules(
    * Refuses the rules that Vantage would replace or remove a moment after it has confirmed them.
    */
   private void requireLasting(List<FlowRule> rules) {
-    Set<String> maintainers = new HashSet<>(Set.of(StateKey.CORE, PacketRequests.OWNER));
+    Set<String> maintainers = new HashSet<>(Set.of(StateKey.CORE, Composer.OWNER));
     maintainers.addAll(Sets.intersection(BuiltInApps.names(), apps.statistics().keySet()));
     Map<Integer, String> reserved =
         Stream.of(Stage.values())
@@ -243,20 +275,29 @@ public record FlowRules(
         throw ApiException.conflict(
             "the owner %s maintains its rules itself. Choose another owner"
                 .formatted(rule.owner()));
-      } else if (reserved.containsKey(rule.table())) {
+      } else if (reserved.containsKey(rule.table()) || isForApps(rule)) {
         throw ApiException.conflict(
-            "table %d belongs to the running app %s. Use table %d, or a table from %d on"
+            "table %d belongs to %s. Use table %d, or a table from %d to %d"
                 .formatted(
                     rule.table(),
-                    reserved.get(rule.table()),
+                    isForApps(rule)
+                        ? "the apps of users"
+                        : "the running app " + reserved.get(rule.table()),
                     Stage.FORWARDING.ordinal(),
-                    Stage.EXTERNAL.ordinal()));
+                    AppStage.FIRST_OF_PIPELINES,
+                    AppStage.REQUESTS.number() - 1));
       } else if (replaced.isPresent()) {
         throw ApiException.conflict(
             "'%s' would replace a rule of %s, which would put its own back. Choose another priority"
                 .formatted(RuleText.text(rule), replaced.get().owner()));
       }
     }
+  }
+
+  private boolean isForApps(FlowRule rule) {
+    return (AppStage.combines(rule.table())
+            || (AppStage.isOwn(rule.table()) && !isApp(rule.owner())))
+        && state.topology().switches().get(rule.dpid()).hasAppTables();
   }
 
   private List<String> takeoverWarnings(List<FlowRule> rules) {

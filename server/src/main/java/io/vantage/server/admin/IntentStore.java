@@ -50,13 +50,15 @@ public record IntentStore(ReplicatedState state) {
   }
 
   /** Adds an intent, or replaces the one with this name and keeps its number. */
-  public StateEntry put(String name, Function<IntentId, Intent> definition) {
+  public StateEntry put(String name, Optional<String> app, Function<IntentId, Intent> definition) {
+    requireOwner(name, app);
     Optional<StateEntry> before = state.view().state(keyOf(name));
     Optional<Intent> current =
         before.flatMap(stored -> IntentCodec.decode(stored.value()).intent());
     Intent intent = definition.apply(current.map(Intent::id).orElseGet(this::newId));
     long version = before.map(StateEntry::version).orElse(PutState.ABSENT);
-    if (!current.equals(Optional.of(intent)) && !compareAndSet(name, intent, version)) {
+    if (!current.equals(Optional.of(intent))
+        && !compareAndSet(name, IntentCodec.encode(intent, app), version)) {
       throw changedMeanwhile(name);
     }
     return state.view().state(keyOf(name)).orElseThrow(() -> changedMeanwhile(name));
@@ -70,13 +72,24 @@ public record IntentStore(ReplicatedState state) {
     while (true) {
       IntentId id = newId();
       String name = id.toString();
-      if (compareAndSet(name, definition.apply(id), PutState.ABSENT)) {
+      if (compareAndSet(name, IntentCodec.encode(definition.apply(id)), PutState.ABSENT)) {
         return state.view().state(keyOf(name)).orElseThrow(() -> changedMeanwhile(name));
       }
     }
   }
 
-  public Commit remove(String name) {
+  /** Operators may change all intents, and apps only their own. */
+  private void requireOwner(String name, Optional<String> app) {
+    app.ifPresent(
+        owner ->
+            state
+                .view()
+                .state(keyOf(name))
+                .ifPresent(stored -> IntentCodec.decode(stored.value()).requireOwner(owner, name)));
+  }
+
+  public Commit remove(String name, Optional<String> app) {
+    requireOwner(name, app);
     StateKey key = get(name).key();
     return state.commit(new RemoveState(state.view().partitionOf(key), key, PutState.ANY_VERSION));
   }
@@ -91,13 +104,11 @@ public record IntentStore(ReplicatedState state) {
    * Stores an intent and waits until this replica has it. Returns false if the stored intent does
    * not have the expected version.
    */
-  private boolean compareAndSet(String name, Intent intent, long expectedVersion) {
+  private boolean compareAndSet(String name, String intent, long expectedVersion) {
     StateKey key = keyOf(name);
     try {
       Commit commit =
-          state.commit(
-              new PutState(
-                  state.view().partitionOf(key), key, IntentCodec.encode(intent), expectedVersion));
+          state.commit(new PutState(state.view().partitionOf(key), key, intent, expectedVersion));
       Await.result(
           state.applied(commit, APPLY_TIMEOUT),
           APPLY_TIMEOUT.plusSeconds(1),

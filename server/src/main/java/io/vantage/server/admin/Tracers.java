@@ -51,7 +51,11 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
                 .read(Set.of(dpid), fresh || state.view().flowCount(dpid) < MANY_RULES)
                 .on(dpid)
                 .filter(FlowCounters::isFullyDecoded)
-                .map(flow -> apps.remote.withOwner(flow.rule())));
+                .map(
+                    flow ->
+                        flow.rule().toBuilder()
+                            .owner(apps.local.asAdded(flow.rule()).owner())
+                            .build()));
   }
 
   /** Returns whether a running app may forward the packets that match no rule. */

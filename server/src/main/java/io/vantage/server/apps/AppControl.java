@@ -22,6 +22,7 @@ import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.StateKey;
 import io.vantage.northbound.AppRequest;
+import io.vantage.northbound.AppResponse;
 import io.vantage.runtime.apps.AppStatistics;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.seer.elector.SeerSettings;
@@ -68,6 +69,9 @@ public final class AppControl implements AutoCloseable {
   private static final AppOnReplica PENDING =
       AppOnReplica.missing(State.PENDING, "the replica has not received the app yet");
 
+  /** The apps on this replica. */
+  public final Apps local;
+
   /** The apps in other processes. */
   public final RemoteApps remote;
 
@@ -76,7 +80,6 @@ public final class AppControl implements AutoCloseable {
 
   private final Cluster cluster;
   private final Network network;
-  private final Apps apps;
   private final AppReconciler reconciler;
 
   /**
@@ -95,7 +98,7 @@ public final class AppControl implements AutoCloseable {
       Optional<Path> log) {
     this.cluster = cluster;
     this.network = network;
-    this.apps = apps;
+    this.local = apps;
     this.jars = new Jars(cluster, directory);
     this.reconciler = new AppReconciler(network, apps, configured, jars, log);
     this.remote =
@@ -114,7 +117,7 @@ public final class AppControl implements AutoCloseable {
         cluster.messaging(),
         (from, empty) ->
             CompletableFuture.completedFuture(new AppsOnReplica(reconciler.status(), PENDING)));
-    apps.onSuspended(this::stopEverywhere);
+    local.onSuspended(this::stopEverywhere);
     cluster.joinOnlyIf(() -> reconciler.hasAllJars);
     reconciler.start(caughtUp);
   }
@@ -222,6 +225,7 @@ public final class AppControl implements AutoCloseable {
   /** Removes what a crashed app has left. */
   public CompletableFuture<Receipt> clearCrashed(String name) {
     commitAll(AppReconciler.removalOfRules(network.view(), name));
+    local.removeEphemeralRules(name);
     return remote.crashes.forget(name);
   }
 
@@ -232,12 +236,20 @@ public final class AppControl implements AutoCloseable {
         : remote
             .subscriptionOf(name)
             .map(Subscription::description)
-            .orElseGet(() -> apps.description(name));
+            .orElseGet(() -> local.description(name));
   }
 
   /** Passes a REST request to an app, or returns empty if the app does not run. */
   public Optional<CompletableFuture<AppRequest.Response>> serve(String name, AppRequest request) {
-    return remote.serve(name, request).or(() -> apps.serve(name, request));
+    return remote.serve(name, request).or(() -> local.serve(name, request, AppControl::encode));
+  }
+
+  private static AppRequest.Response encode(AppResponse response) {
+    return new AppRequest.Response(
+        response.status(),
+        response.status() >= 400 && response.body() instanceof String message
+            ? message
+            : JsonSettings.toJson(response.body()));
   }
 
   /** Describes the apps whose jars this replica lacks, and cannot fetch. */
@@ -248,7 +260,7 @@ public final class AppControl implements AutoCloseable {
   /** Returns the names of the installed strategies that run on this replica. */
   public List<String> strategies() {
     return list().keySet().stream()
-        .filter(name -> apps.caller(name, StrategyApp.class).isPresent())
+        .filter(name -> local.caller(name, StrategyApp.class).isPresent())
         .toList();
   }
 
@@ -260,7 +272,7 @@ public final class AppControl implements AutoCloseable {
    */
   public Strategy strategy(String name, VantageSettings settings) {
     return !Strategies.isKnown(name) && storedState(name).isPresent()
-        ? new InstalledStrategy(name, apps, cluster.ids())
+        ? new InstalledStrategy(name, local, cluster.ids())
         : Strategies.named(name, cluster.ids(), settings, new SecureRandom().nextLong());
   }
 
@@ -297,7 +309,7 @@ public final class AppControl implements AutoCloseable {
 
   /** Returns the statistics of the apps on this replica, in the order in which they get packets. */
   public Map<String, AppStatistics> statistics() {
-    return apps.statistics();
+    return local.statistics();
   }
 
   /**
@@ -424,10 +436,10 @@ public final class AppControl implements AutoCloseable {
   /** Returns the settings of an app, or empty if it has none or does not exist. */
   public Optional<StoredSettings> settings(String name) {
     DesiredApp desired = list().get(name);
-    boolean isStopped = desired != null && !(desired.run() && apps.statistics().containsKey(name));
+    boolean isStopped = desired != null && !(desired.run() && local.statistics().containsKey(name));
     boolean isBuiltIn = BuiltInApps.names().contains(name);
     Optional<Record> defaults =
-        isBuiltIn ? BuiltInApps.create(name).defaultSettings() : apps.defaultSettings(name);
+        isBuiltIn ? BuiltInApps.create(name).defaultSettings() : local.defaultSettings(name);
     Optional<ObjectNode> remoteDefaults =
         remote
             .subscriptionOf(name)

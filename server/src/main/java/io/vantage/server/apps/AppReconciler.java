@@ -5,16 +5,14 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
+import io.vantage.apps.intent.StoredIntent;
 import io.vantage.concurrent.Async;
-import io.vantage.model.rule.FlowRule;
 import io.vantage.network.FactStore;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
-import io.vantage.network.store.NetworkCommands;
-import io.vantage.northbound.DesiredRules;
 import io.vantage.runtime.apps.AppStatistics;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.server.api.apps.AppOnReplica;
@@ -256,39 +254,31 @@ final class AppReconciler implements AutoCloseable {
   }
 
   /**
-   * Removes the rules of a stopped Python app, as Ctrl-C does, and of one that forwards. Those
-   * would go out of date, and keep the packets from the app that takes over. Another replica may
-   * stop a moment later, so this is checked a few times.
+   * Removes the rules of a stopped app of a user, as Ctrl-C does, and of a built-in one that
+   * forwards. Those would go out of date, and keep the packets from the app that takes over.
+   * Another replica may stop a moment later, so this is checked a few times.
    */
   private void removeRulesIfStopped(String name, DesiredApp desired) {
     if (desired.run()) {
       cleanChecks.setCount(name, 0);
-    } else if ((BuiltInApps.isForwarder(name) || desired.isPython())
+    } else if ((BuiltInApps.isForwarder(name) || !desired.isBuiltIn())
         && cleanChecks.count(name) < CLEAN_CHECKS) {
       List<NetworkCommand> removals = removalOfRules(view, name);
       removals.forEach(network::submit);
+      if (!desired.isBuiltIn()) {
+        apps.removeEphemeralRules(name);
+      }
       cleanChecks.setCount(name, removals.isEmpty() ? cleanChecks.count(name) + 1 : 0);
     }
   }
 
   /**
-   * Returns the commands that remove the rules of an app, and then its groups, meters and facts.
+   * Returns the commands that remove the rules of an app, and then its groups, meters, intents and
+   * facts.
    */
   static List<NetworkCommand> removalOfRules(NetworkView view, String name) {
-    DesiredRules owned =
-        DesiredRules.union(
-            view.assignments().keySet().stream()
-                .map(dpid -> DesiredRules.requestedBy(view, dpid, name))
-                .toList());
-    List<NetworkCommand> commands =
-        new ArrayList<>(
-            NetworkCommands.removeFlows(owned.rules().stream().map(FlowRule::key).toList()));
-    owned
-        .groups()
-        .forEach(group -> commands.add(new NetworkCommand.RemoveGroup(group.dpid(), group.id())));
-    owned
-        .meters()
-        .forEach(meter -> commands.add(new NetworkCommand.RemoveMeter(meter.dpid(), meter.id())));
+    List<NetworkCommand> commands = new ArrayList<>(Apps.removalOfRules(view, name));
+    commands.addAll(StoredIntent.removalOfAll(view, name));
     commands.addAll(FactStore.nextChanges(view, name, List.of()));
     return commands;
   }
@@ -372,6 +362,7 @@ final class AppReconciler implements AutoCloseable {
       if (!loaded.name().equals(name)) {
         throw new BadAppException("the app's name is " + loaded.name());
       }
+      apps.composer.conflicts.forget(name);
       apps.start(loaded.app(), Apps.Isolation.OWN_THREAD);
     } catch (BadAppException | RuntimeException | Error e) {
       loaded.loader().close();

@@ -6,19 +6,19 @@ import static java.util.Comparator.naturalOrder;
 
 import io.vantage.apps.fragments.Fragments;
 import io.vantage.northbound.App;
+import io.vantage.northbound.InternalApp;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.ServiceLoader.Provider;
 import java.util.Set;
 
 /** Lists the apps that are part of Vantage. */
 public final class BuiltInApps {
-  private static final Map<String, App> BY_NAME =
+  private static final Map<String, InternalApp> BY_NAME =
       ServiceLoader.load(App.class).stream()
-          .map(Provider::get)
+          .map(provider -> (InternalApp) provider.get())
           .collect(toImmutableSortedMap(naturalOrder(), App::name, app -> app));
 
   private BuiltInApps() {}
@@ -43,7 +43,7 @@ public final class BuiltInApps {
    *
    * @throws IllegalArgumentException if there is none with this name
    */
-  public static App create(String name) {
+  public static InternalApp create(String name) {
     checkArgument(BY_NAME.containsKey(name), "this replica has no app %s", name);
     return BY_NAME.get(name);
   }
@@ -53,10 +53,10 @@ public final class BuiltInApps {
    * built-in apps are ignored.
    */
   public static Optional<String> conflict(Set<String> names) {
-    List<App> apps =
+    List<InternalApp> apps =
         names.stream().sorted().filter(BY_NAME::containsKey).map(BY_NAME::get).toList();
     List<String> forwarders =
-        apps.stream().filter(App::isFallbackPacketHandler).map(App::name).toList();
+        apps.stream().filter(InternalApp::isFallbackPacketHandler).map(App::name).toList();
     if (forwarders.size() > 1) {
       return Optional.of(
           String.join(" and ", forwarders)

@@ -8,14 +8,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.LRUMap;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.IpPrefix;
+import io.vantage.model.MacAddress;
 import io.vantage.model.Spelling;
 import io.vantage.northbound.InvalidSettingException;
 import io.vantage.runtime.apps.AppSettingsReader;
@@ -25,6 +32,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Converts settings of apps to and from JSON objects. */
 public final class JsonSettings implements AppSettingsReader {
@@ -46,6 +54,19 @@ public final class JsonSettings implements AppSettingsReader {
   /** Returns the stored values, valid or not, of the keys that the default settings have. */
   static ObjectNode stored(String text, Record defaults) {
     return object(text).retain(Lists.newArrayList(mapper().valueToTree(defaults).fieldNames()));
+  }
+
+  /** Converts an object of an app to JSON. Addresses and other values of Vantage become strings. */
+  static String toJson(Object value) {
+    SimpleModule values = new SimpleModule();
+    Stream.of(DatapathId.class, MacAddress.class, IpPrefix.class, ConnectPoint.class)
+        .forEach(type -> values.addSerializer(type, ToStringSerializer.instance));
+    try {
+      return mapper().registerModules(values, new Jdk8Module()).writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException(
+          "the result cannot be sent as JSON: " + e.getOriginalMessage(), e);
+    }
   }
 
   /** Returns all values in a stored text. */

@@ -7,6 +7,7 @@ import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.StoredIntent;
 import io.vantage.model.DatapathId;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Match;
@@ -83,14 +84,19 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
   }
 
   /**
-   * Returns the intents, sorted by name.
+   * Returns the intents of operators, sorted by name.
    *
    * @throws ApiException if an intent cannot be decoded
    */
   static Map<String, Intent> intents(DesiredState state) {
     Map<String, Intent> all = new TreeMap<>();
     Maps.filterKeys(state.entries(), Export::isIntent)
-        .forEach((key, text) -> all.put(key.key(), intent(key.key(), text)));
+        .forEach(
+            (key, text) -> {
+              if (IntentCodec.decode(text).app().isEmpty()) {
+                all.put(key.key(), intent(key.key(), text));
+              }
+            });
     return all;
   }
 
@@ -116,7 +122,7 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
         .forEach(
             it -> sectionOf.apply(it.dpid()).withObjectProperty("groups").set(id(it.id()), of(it)));
     state.flows().stream()
-        .filter(rule -> !isApp.test(rule.owner()))
+        .filter(this::includes)
         .map(rule -> Map.entry(rule, of(rule)))
         .sorted(
             Comparator.comparingInt((Map.Entry<FlowRule, ObjectNode> it) -> it.getKey().table())
@@ -126,6 +132,10 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
             it ->
                 sectionOf.apply(it.getKey().dpid()).withArrayProperty("flows").add(it.getValue()));
     return all;
+  }
+
+  boolean includes(FlowRule rule) {
+    return !isApp.test(rule.owner()) && !AppStage.isOwn(rule.table());
   }
 
   private static String id(int number) {

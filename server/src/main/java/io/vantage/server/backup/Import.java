@@ -16,6 +16,7 @@ import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
@@ -229,7 +230,7 @@ final class Import {
   }
 
   private void switches(JsonNode section) {
-    flows.values().removeIf(rule -> !current.isApp().test(rule.owner()));
+    flows.values().removeIf(current::includes);
     groups.values().removeIf(group -> !current.isApp().test(group.owner()));
     meters.values().removeIf(meter -> !current.isApp().test(meter.owner()));
     Set<DatapathId> known =
@@ -280,6 +281,9 @@ final class Import {
   private void flow(DatapathId dpid, FlowRequest request) {
     checkField(request.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
     FlowRule rule = request.toRule(dpid, TargetSwitch.ANY);
+    checkArgument(
+        !rule.allows() && !AppStage.isOwn(rule.table()) && !AppStage.combines(rule.table()),
+        "the action allow, and the tables 20 to 51 and from 246 on, are for apps. Use goto_table, or another table");
     checkArgument(
         !rule.hasTimeout(), "a rule with a timeout cannot be kept. Use 'vantage flow add'");
     add(flows, rule.key(), rule, FlowRule::owner, "table, priority and match");

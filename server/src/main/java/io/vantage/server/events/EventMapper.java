@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import io.vantage.cluster.Leadership;
 import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.layout.Stage;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.StateEntry;
@@ -153,12 +152,7 @@ final class EventMapper {
 
   private static SwitchProperties properties(SwitchInfo sw) {
     return new SwitchProperties(
-        sw.id(),
-        sw.connected(),
-        sw.version().toString(),
-        sw.tables(),
-        sw.table(Stage.FORWARDING),
-        sw.description());
+        sw.id(), sw.connected(), sw.version().toString(), sw.tables(), sw.description());
   }
 
   private static FlowResponse flow(FlowEntry entry) {

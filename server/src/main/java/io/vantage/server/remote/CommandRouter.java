@@ -7,7 +7,6 @@ import io.vantage.northbound.Switch;
 import io.vantage.server.remote.RemoteCalls.Command;
 import io.vantage.server.remote.SwitchCommand.ClearRules;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
@@ -52,20 +51,31 @@ final class CommandRouter {
 
   /** Sends a command to its switch if this replica is the master. */
   Outcome execute(Command request) {
-    Optional<Switch> to = remoteApps.switchOf(request.app(), request.command());
-    if (to.isEmpty()) {
-      return Outcome.TRY_AGAIN;
+    SwitchCommand command = request.command();
+    if (command instanceof ClearRules) {
+      // An OpenFlow 1.0 switch can clear the rules of only one app at a time, so a failure is
+      // retried.
+      return remoteApps.apps.removeEphemeralRules(request.app(), command.dpid())
+          ? Outcome.SENT
+          : Outcome.TRY_AGAIN;
     }
     try {
-      boolean sent = request.command().sendTo(to.get(), request.app());
-      // An OpenFlow 1.0 switch can clear the rules of only one app at a time. So a ClearRules that
-      // was not sent is retried.
-      return sent
-          ? Outcome.SENT
-          : request.command() instanceof ClearRules ? Outcome.TRY_AGAIN : Outcome.POSSIBLY_LOST;
+      return remoteApps
+          .switchOf(request.app(), command.dpid())
+          .map(to -> send(command, to) ? Outcome.SENT : Outcome.POSSIBLY_LOST)
+          .orElse(Outcome.TRY_AGAIN);
     } catch (UnsupportedOperationException | IllegalArgumentException unsupported) {
       return Outcome.POSSIBLY_LOST;
     }
+  }
+
+  private static boolean send(SwitchCommand command, Switch to) {
+    if (command instanceof SwitchCommand.SendPacket packet) {
+      return packet.sendTo(to);
+    }
+    return command instanceof SwitchCommand.RemoveRule removal
+        ? removal.sendTo(to)
+        : to.installEphemeral(((SwitchCommand.InstallRule) command).rule());
   }
 
   private void route(Command request, Backoff backoff) {

@@ -7,10 +7,10 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Match;
 import io.vantage.network.GatewayMode;
-import io.vantage.northbound.App;
-import io.vantage.northbound.AppContext;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
-import io.vantage.northbound.Switch;
+import io.vantage.runtime.apps.Turn;
 import io.vantage.server.remote.RemoteCalls.Lease;
 import io.vantage.server.remote.RemoteCalls.Offer;
 import java.time.Duration;
@@ -21,7 +21,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Acts as the proxy of a remote app on one replica. A remote app runs in its own process, and its
@@ -29,7 +28,7 @@ import java.util.stream.Stream;
  * and applies the app's verdict. If the home is gone, packets wait until their deadline for the app
  * to reconnect to another replica. Thread-safe and non-blocking.
  */
-final class RemoteApp {
+final class RemoteApp implements InternalApp, Turn.Taker {
   /** Maximum size of all packets that wait for the app. Further packets skip it. */
   private static final int MAX_PENDING_BYTES = 4 << 20;
 
@@ -55,57 +54,46 @@ final class RemoteApp {
   private final Set<CompletableFuture<Verdict>> unanswered = ConcurrentHashMap.newKeySet();
   volatile Lease lease;
   volatile boolean stopped;
-  final AppContext context;
-  final Descriptor descriptor;
-  private final Neighbours neighbours;
 
-  /** Describes the remote app to the runtime, which starts a {@link RemoteApp} for it. */
-  record Descriptor(RemoteApps remoteApps, Lease lease) implements App {
-    @Override
-    public String name() {
-      return lease.app();
-    }
+  // Both are set by start, before the first packet.
+  volatile InternalContext context;
+  private volatile Neighbours neighbours;
 
-    @Override
-    public boolean isFallbackPacketHandler() {
-      return lease.subscription().late();
-    }
-
-    @Override
-    public void start(AppContext context) {
-      RemoteApp app = new RemoteApp(this, context);
-      for (var filter : lease.subscription().filters()) {
-        Predicate<DatapathId> switches =
-            dpid -> filter.switches().isEmpty() || filter.switches().contains(dpid);
-        if (filter.match().equals(Match.ANY)) {
-          context.requestUnmatchedPackets(switches);
-        } else {
-          context.requestPackets(filter.match(), switches);
-        }
-      }
-      Stream.of(PacketKind.values())
-          .filter(kind -> kind != PacketKind.COPY && kind != PacketKind.UNCHECKED)
-          .forEach(kind -> context.onPacketIn(kind, app::handle));
-      context.onError(refusal -> app.sendHome(new RemoteCalls.SwitchRefusal(name(), refusal)));
-      if (lease.subscription().removals()) {
-        context.onFlowRemoved(removed -> app.sendHome(new RemoteCalls.Removal(name(), removed)));
-      }
-      context.onStop(app::stop);
-      context.reportPendingWork(() -> remoteApps.isBusy(name()));
-      remoteApps.register(app);
-    }
+  RemoteApp(RemoteApps remoteApps, Lease lease) {
+    this.remoteApps = remoteApps;
+    this.lease = lease;
   }
 
-  private RemoteApp(Descriptor descriptor, AppContext context) {
-    this.descriptor = descriptor;
-    this.remoteApps = descriptor.remoteApps();
-    this.lease = descriptor.lease();
-    this.context = context;
-    this.neighbours = new Neighbours(context);
-  }
-
-  String name() {
+  @Override
+  public String name() {
     return lease.app();
+  }
+
+  @Override
+  public boolean isFallbackPacketHandler() {
+    return lease.subscription().late();
+  }
+
+  @Override
+  public void start(InternalContext given) {
+    context = given;
+    neighbours = new Neighbours(context);
+    for (var filter : lease.subscription().filters()) {
+      Predicate<DatapathId> switches =
+          dpid -> filter.switches().isEmpty() || filter.switches().contains(dpid);
+      if (filter.match().equals(Match.ANY)) {
+        context.requestUnmatchedPackets(switches);
+      } else {
+        context.requestPackets(filter.match(), switches);
+      }
+    }
+    context.onError(refusal -> sendHome(new RemoteCalls.SwitchRefusal(name(), refusal)));
+    if (lease.subscription().removals()) {
+      context.onFlowRemoved(removed -> sendHome(new RemoteCalls.Removal(name(), removed)));
+    }
+    context.onStop(this::stop);
+    context.reportPendingWork(() -> remoteApps.isBusy(name()));
+    remoteApps.register(this);
   }
 
   private void sendHome(RemoteCalls.Notification report) {
@@ -133,27 +121,33 @@ final class RemoteApp {
     unanswered.forEach(each -> each.cancel(false));
   }
 
-  private boolean handle(PacketIn packet, Switch from) {
+  boolean wants(PacketIn packet) {
+    PacketKind kind = PacketKind.of(packet);
+    return kind != PacketKind.COPY
+        && kind != PacketKind.UNCHECKED
+        && lease.subscription().takes(packet.dpid(), new PacketFields(packet));
+  }
+
+  @Override
+  public boolean take(Turn turn) {
+    PacketIn packet = turn.packet;
     if (GatewayMode.isOn(context.network())) {
       // The external controller has got this packet already, but the map needs its sender.
       learnSender(packet);
-      return true;
-    }
-    Subscription subscription = lease.subscription();
-    if (!subscription.takes(packet.dpid(), new PacketFields(packet))) {
+      turn.end(/* isClaimed= */ true);
+    } else if (stopped || !wants(packet)) {
       return false;
+    } else if (!capacity.tryAcquire(cost(packet))) {
+      skip(turn);
+    } else {
+      int deadlineMillis =
+          turn.isAwaited(app -> remoteApps.mayWant(app, packet))
+              ? lease.subscription().deadlineMillis()
+              : Math.max(lease.subscription().deadlineMillis(), LAST_APP_DEADLINE_MILLIS);
+      offer(turn, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(deadlineMillis));
+      // Learn the sender here, because no built-in app sees the packet if this app claims it.
+      learnSender(packet);
     }
-    if (!capacity.tryAcquire(cost(packet))) {
-      remoteApps.apps.passOn(name(), packet, true);
-      return true;
-    }
-    int deadlineMillis =
-        remoteApps.isWantedAfter(name(), packet)
-            ? subscription.deadlineMillis()
-            : Math.max(subscription.deadlineMillis(), LAST_APP_DEADLINE_MILLIS);
-    offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(deadlineMillis));
-    // Learn the sender here, because no other app sees the packet if this app claims it.
-    learnSender(packet);
     return true;
   }
 
@@ -161,30 +155,43 @@ final class RemoteApp {
     return Math.max(MIN_PACKET_COST, packet.data().length);
   }
 
-  private void offer(PacketIn packet, long deadlineNanos) {
-    Offer offer = new Offer(name(), packet, Math.max(1, deadlineNanos - System.nanoTime()));
+  private void offer(Turn turn, long deadlineNanos) {
+    Offer offer = new Offer(name(), turn.packet, Math.max(1, deadlineNanos - System.nanoTime()));
     CompletableFuture<Verdict> answer = remoteApps.offer(lease.home(), offer);
     unanswered.add(answer);
     answer.whenComplete(
         (verdict, error) -> {
           unanswered.remove(answer);
           if (error == null) {
-            applyVerdict(packet, verdict);
-          } else if (stopped || deadlineNanos - System.nanoTime() < RETRY_DELAY.toNanos()) {
-            applyVerdict(packet, Verdict.LATE);
+            applyVerdict(turn, verdict);
+          } else if (stopped) {
+            capacity.release(cost(turn.packet));
+            turn.restart(); // Another version of the app may run now.
+          } else if (deadlineNanos - System.nanoTime() < RETRY_DELAY.toNanos()) {
+            applyVerdict(turn, Verdict.LATE);
           } else {
-            remoteApps.schedule(RETRY_DELAY, () -> offer(packet, deadlineNanos));
+            remoteApps.schedule(RETRY_DELAY, () -> offer(turn, deadlineNanos));
           }
         });
   }
 
-  private void applyVerdict(PacketIn packet, Verdict verdict) {
-    capacity.release(cost(packet));
-    if (verdict.outcome() == Verdict.Outcome.CLAIMED) {
-      remoteApps.commands.send(name(), new SwitchCommand.SendPacket(packet, verdict.actions()));
+  private void applyVerdict(Turn turn, Verdict verdict) {
+    capacity.release(cost(turn.packet));
+    if (verdict.outcome() == Verdict.Outcome.LATE) {
+      skip(turn);
     } else {
-      remoteApps.apps.passOn(name(), packet, verdict.outcome() == Verdict.Outcome.LATE);
+      turn.forward(
+          verdict.actions(),
+          () ->
+              remoteApps.commands.send(
+                  name(), new SwitchCommand.SendPacket(turn.packet, verdict.actions())));
+      turn.end(verdict.outcome() == Verdict.Outcome.CLAIMED);
     }
+  }
+
+  private void skip(Turn turn) {
+    remoteApps.apps.countLateCall(name());
+    turn.skip();
   }
 
   private void learnSender(PacketIn packet) {

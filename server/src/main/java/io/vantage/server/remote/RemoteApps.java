@@ -5,11 +5,8 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
-import io.vantage.model.counters.FlowCounters;
-import io.vantage.model.counters.FlowRemoved;
-import io.vantage.model.packet.PacketFields;
+import io.vantage.model.DatapathId;
 import io.vantage.model.packet.PacketIn;
-import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Masters;
 import io.vantage.network.Network;
 import io.vantage.northbound.AppRequest;
@@ -20,7 +17,6 @@ import io.vantage.server.remote.RemoteCalls.Announcement;
 import io.vantage.server.remote.RemoteCalls.Lease;
 import io.vantage.server.remote.RemoteCalls.Loss;
 import io.vantage.server.remote.RemoteCalls.Offer;
-import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -165,23 +161,6 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   /**
-   * Gives a rule that was read from a switch its owner and the cookie that the owner chose, if it
-   * is an ephemeral rule of a remote app.
-   */
-  public FlowRule withOwner(FlowRule found) {
-    return running.keySet().stream()
-        .filter(app -> SwitchCommand.isOf(app, Cookies.withoutTag(found.cookie())))
-        .findAny()
-        .map(
-            app ->
-                found.toBuilder()
-                    .owner(app)
-                    .cookie(found.cookie() & SwitchCommand.MAX_COOKIE)
-                    .build())
-        .orElse(found);
-  }
-
-  /**
    * Adds a subscription with this replica as its home. The outlet is notified when a majority of
    * the replicas and the masters of all switches know the subscription, or when it is refused.
    * Packets may arrive before that.
@@ -241,6 +220,9 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   private void add(Subscriber added) {
+    if (added.lease.subscription().attempt() == 0) {
+      apps.composer.conflicts.forget(added.lease.app());
+    }
     recordStart(added.lease.app());
     lastMajorityNanos = subscribers.isEmpty() ? System.nanoTime() : lastMajorityNanos;
     Optional.ofNullable(subscribers.put(added.lease.app(), added))
@@ -252,7 +234,8 @@ public final class RemoteApps implements AutoCloseable {
             .thenAccept(
                 isKnown -> {
                   if (isKnown) {
-                    CompletableFuture.allOf(mastersKnow, apps.requests.whenInForce(READY_TIMEOUT))
+                    CompletableFuture.allOf(
+                            mastersKnow, apps.composer.whenRequestsAreInForce(READY_TIMEOUT))
                         .thenRun(added.outlet::subscribed);
                   } else {
                     added.outlet.leave(ISOLATED);
@@ -325,7 +308,7 @@ public final class RemoteApps implements AutoCloseable {
       // While a standby takes over, the packets wait for it.
       if (!newest.containsKey(app.name()) && !copies.hasStandby(app.name())) {
         running.remove(app.name());
-        apps.stop(app.descriptor);
+        apps.stop(app);
       }
     }
     newest.values().forEach(this::run);
@@ -340,7 +323,7 @@ public final class RemoteApps implements AutoCloseable {
     RemoteApp app = running.get(lease.app());
     if (app != null
         && !app.stopped
-        && app.descriptor.isFallbackPacketHandler() == lease.subscription().late()
+        && app.isFallbackPacketHandler() == lease.subscription().late()
         && app.lease.subscription().filters().equals(lease.subscription().filters())
         && app.lease.subscription().removals() == lease.subscription().removals()) {
       app.renew(lease);
@@ -348,7 +331,7 @@ public final class RemoteApps implements AutoCloseable {
     }
 
     try {
-      apps.start(new RemoteApp.Descriptor(this, lease), Apps.Isolation.OTHER_PROCESS);
+      apps.start(new RemoteApp(this, lease), Apps.Isolation.OTHER_PROCESS);
     } catch (AppFailedException stopping) {
       // This replica is stopping, so the proxy is no longer needed.
     }
@@ -396,14 +379,10 @@ public final class RemoteApps implements AutoCloseable {
     }
   }
 
-  /** Returns whether a later app would get a packet that the named app passes on. */
-  boolean isWantedAfter(String app, PacketIn packet) {
-    return apps.appsAfter(app, packet)
-        .map(running::get)
-        .anyMatch(
-            remote ->
-                remote == null
-                    || remote.lease.subscription().takes(packet.dpid(), new PacketFields(packet)));
+  /** Returns false if an app is a remote one that has not subscribed to a packet. */
+  boolean mayWant(String app, PacketIn packet) {
+    RemoteApp remote = running.get(app);
+    return remote == null || remote.wants(packet);
   }
 
   /** Counts a command of an app that has not reached its switch. */
@@ -416,20 +395,9 @@ public final class RemoteApps implements AutoCloseable {
     Async.tryExecute(later -> worker.schedule(later, delay.toNanos(), TimeUnit.NANOSECONDS), task);
   }
 
-  /**
-   * Returns a switch on behalf of an app, if this replica is its master. The rules of an app can
-   * also be cleared after it has gone.
-   */
-  Optional<Switch> switchOf(String app, SwitchCommand command) {
-    return Optional.ofNullable(running.get(app))
-        .map(each -> each.context)
-        .or(
-            () ->
-                apps.runtimes()
-                    .filter(any -> command instanceof SwitchCommand.ClearRules)
-                    .findFirst()
-                    .map(any -> any.context))
-        .flatMap(context -> context.switchOf(command.dpid()));
+  /** Returns a switch on behalf of an app, if this replica is its master. */
+  Optional<Switch> switchOf(String app, DatapathId dpid) {
+    return Optional.ofNullable(running.get(app)).flatMap(each -> each.context.switchOf(dpid));
   }
 
   /**
@@ -471,11 +439,7 @@ public final class RemoteApps implements AutoCloseable {
     } else if (news instanceof RemoteCalls.SwitchRefusal report) {
       app.outlet.refused(report.refusal());
     } else if (news instanceof RemoteCalls.Removal report) {
-      FlowCounters flow = report.removed().flow();
-      FlowCounters owned =
-          new FlowCounters(
-              withOwner(flow.rule()), flow.packets(), flow.bytes(), flow.durationMillis());
-      app.outlet.flowRemoved(new FlowRemoved(owned, report.removed().reason()));
+      app.outlet.flowRemoved(report.removed());
     }
   }
 

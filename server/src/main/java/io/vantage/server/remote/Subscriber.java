@@ -4,8 +4,10 @@ import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Refusal;
+import io.vantage.runtime.composition.Conflicts;
 import io.vantage.server.remote.RemoteCalls.Lease;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,6 +56,7 @@ public final class Subscriber {
   private final RemoteApps remoteApps;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
+  private final Set<Conflicts.Conflict> reportedConflicts = ConcurrentHashMap.newKeySet();
   private final AtomicLong missed = new AtomicLong();
 
   /**
@@ -131,6 +134,9 @@ public final class Subscriber {
   /** Sends a heartbeat, and a warning if packets have timed out since the last one. */
   void heartbeat() {
     outlet.heartbeat(remoteApps.copies.hasStandby(lease.app()));
+    remoteApps.apps.composer.conflicts.all().stream()
+        .filter(conflict -> conflict.involves(lease.app()) && reportedConflicts.add(conflict))
+        .forEach(conflict -> outlet.warn(conflict.message()));
     long packets = missed.getAndSet(0);
     if (packets > 0) {
       outlet.warn("packets that skipped this app because it missed its deadline: " + packets);

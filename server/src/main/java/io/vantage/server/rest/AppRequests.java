@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.javalin.http.Context;
@@ -8,6 +9,7 @@ import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.apps.AppControl;
+import io.vantage.server.http.HttpRequest;
 import io.vantage.server.remote.RemoteApps;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -33,9 +35,19 @@ record AppRequests(AppControl apps) {
                     () -> ApiException.notFound("no running app", app, apps.statistics().keySet())),
             RemoteApps.REQUEST_TIMEOUT,
             "app " + app + " does not answer");
-    if (response.status() != 200) {
+    if (response.status() >= 400 && !isObjectOrArray(response.body())) {
       throw new ApiException(response.status(), response.body());
     }
-    http.contentType("application/json").result(response.body().getBytes(StandardCharsets.UTF_8));
+    http.status(response.status())
+        .contentType("application/json")
+        .result(response.body().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static boolean isObjectOrArray(String body) {
+    try {
+      return HttpRequest.STRICT_JSON.readTree(body).isContainerNode();
+    } catch (JsonProcessingException notJson) {
+      return false;
+    }
   }
 }

@@ -7,7 +7,7 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.StateKey;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.runtime.apps.Apps;
-import io.vantage.runtime.apps.PacketRequests;
+import io.vantage.runtime.apps.Composer;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.admin.SeerControl;
@@ -119,7 +119,7 @@ record ConfigurationResource(
         .forEach(
             dpid ->
                 DesiredRules.rulesOn(state.view(), dpid).forEach(rule -> owners.add(rule.owner())));
-    owners.removeAll(Set.of(StateKey.CORE, PacketRequests.OWNER, Fragments.NAME));
+    owners.removeAll(Set.of(StateKey.CORE, Composer.OWNER, Fragments.NAME));
     apps.strategies().forEach(owners::remove);
     if (!owners.isEmpty()) {
       throw ApiException.conflict(

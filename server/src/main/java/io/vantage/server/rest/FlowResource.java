@@ -88,7 +88,10 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access,
         parseLines(
             request.text(),
             line -> {
-              FlowRule rule = RuleText.parse(dpid, line, target).owner(request.owner()).build();
+              FlowRule rule =
+                  RuleText.parse(FlowRule.on(dpid).table(request.table()), line, target)
+                      .owner(request.owner())
+                      .build();
               ReservedMetadata.checkUntouched(rule.actions());
               return rule.withCookie(Cookie.of(rule.cookie()).value());
             });
@@ -141,6 +144,9 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access,
     return toResponse(
         dpid,
         rules.size(),
+        // An app needs them to tell its new rules from those of its previous run.
+        Optional.of(Lists.transform(added.keys(), StoredKey::of))
+            .filter(any -> wait.isPresent() && FlowRules.isApp(rules.get(0).owner())),
         added.commits(),
         wait,
         access.withWarningIfNotInForce(warnings, Lists.transform(rules, FlowRule::dpid)));
@@ -218,6 +224,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access,
     return toResponse(
         dpid,
         keys.size(),
+        Optional.empty(),
         flows.remove(keys),
         Optional.empty(),
         access.withWarningIfNotInForce(List.of(), Lists.transform(keys, FlowKey::dpid)));
@@ -261,6 +268,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access,
   private static FlowChangeResponse toResponse(
       Optional<DatapathId> dpid,
       int rules,
+      Optional<List<StoredKey>> keys,
       List<Commit> commits,
       Optional<AwaitedState> reached,
       List<String> warnings) {
@@ -272,6 +280,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access,
         last.map(Commit::partition),
         last.map(Commit::index),
         rules,
+        keys,
         List.copyOf(newest.values()),
         reached,
         warnings);

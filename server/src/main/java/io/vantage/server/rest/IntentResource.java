@@ -46,8 +46,8 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
   }
 
   @Override
-  public IntentResponse putIntent(Key intent, IntentRequest definition) {
-    return toResponse(store.put(intent.name(), validated(definition)), appStopped());
+  public IntentResponse putIntent(Key intent, Optional<String> owner, IntentRequest definition) {
+    return toResponse(store.put(idOf(intent, owner), owner, validated(definition)), appStopped());
   }
 
   @Override
@@ -56,8 +56,12 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
   }
 
   @Override
-  public Commit removeIntent(Key intent) {
-    return store.remove(intent.name());
+  public Commit removeIntent(Key intent, Optional<String> owner) {
+    return store.remove(idOf(intent, owner), owner);
+  }
+
+  private static String idOf(Key intent, Optional<String> owner) {
+    return owner.map(app -> StoredIntent.idOf(app, intent.name())).orElse(intent.name());
   }
 
   /**
@@ -115,11 +119,18 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
     StoredIntent stored = IntentCodec.decode(entry.value());
     if (stored.intent().isEmpty()) {
       return new IntentResponse(
-          name, 0, IntentStatus.State.FAILED, stored.error(), List.of(), IntentRequest.UNREADABLE);
+          name,
+          Optional.empty(),
+          0,
+          IntentStatus.State.FAILED,
+          stored.error(),
+          List.of(),
+          IntentRequest.UNREADABLE);
     }
     IntentStatus status = store.statusOf(entry);
     return new IntentResponse(
         name,
+        stored.app(),
         stored.intent().get().id().number(),
         status.state(),
         appStopped.or(() -> routingNote(stored.intent().get(), status)).orElse(status.reason()),

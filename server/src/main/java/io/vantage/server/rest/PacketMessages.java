@@ -152,11 +152,7 @@ final class PacketMessages {
     json.append(",\"dpid\":\"").append(packet.dpid()).append("\",\"inPort\":");
     appendValue(new PortNumber(packet.inPort()).toJson(), json).append(",\"reason\":");
     appendValue(REASONS.get(Math.min(packet.reason(), PacketIn.INVALID_TTL)), json);
-    long cookie =
-        SwitchCommand.isOf(subscription.app(), packet.cookie())
-            ? packet.cookie() & SwitchCommand.MAX_COOKIE
-            : packet.cookie();
-    json.append(",\"cookie\":\"0x").append(Long.toHexString(cookie)).append('"');
+    json.append(",\"cookie\":\"0x").append(Long.toHexString(packet.cookie())).append('"');
     json.append(",\"table\":").append(packet.table()).append(",\"filters\":[");
     PacketFields fields = new PacketFields(packet);
     String comma = "";

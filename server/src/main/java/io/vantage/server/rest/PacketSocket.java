@@ -41,6 +41,7 @@ import io.vantage.server.rest.PacketMessages.ClearFlowsMessage;
 import io.vantage.server.rest.PacketMessages.FailureMessage;
 import io.vantage.server.rest.PacketMessages.PacketOutMessage;
 import io.vantage.server.rest.PacketMessages.SubscribeMessage;
+import io.vantage.southbound.Cookies;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -245,7 +246,7 @@ final class PacketSocket implements Subscriber.Outlet {
   private void addFlow(FlowRequest request) {
     DatapathId dpid = requireSwitch(request.dpid());
     checkArgument(
-        request.cookie().value() <= SwitchCommand.MAX_COOKIE,
+        request.cookie().value() <= Cookies.MAX_OF_APP,
         "cookie: an ephemeral rule has 24 bits for it, because Vantage reserves the others");
     command(new SwitchCommand.InstallRule(request.toRule(dpid, state.target(dpid))));
   }

@@ -3,7 +3,6 @@ package io.vantage.server.rest;
 import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.layout.Stage;
 import io.vantage.network.SwitchMove;
 import io.vantage.network.names.Names;
 import io.vantage.network.topology.Topology;
@@ -47,7 +46,6 @@ record SwitchResource(ReplicatedState state, SwitchAccess access, ManualMoves mo
         info.filter(SwitchInfo::connected).isPresent() && problem.isEmpty(),
         info.map(known -> known.version().toString()),
         info.map(SwitchInfo::tables),
-        info.map(known -> known.table(Stage.FORWARDING)),
         info.map(SwitchInfo::description).orElse(SwitchDescription.UNKNOWN),
         topology.portsOf(dpid).size(),
         state.view().partitionOf(dpid),

@@ -127,6 +127,7 @@ record TraceResource(Administration admin) implements TraceApi {
         step.at().dpid(),
         Integer.toUnsignedLong(step.at().port()),
         toRule(names, step.rule(), Optional.empty()),
+        step.overruledBy(),
         skipped);
   }
 

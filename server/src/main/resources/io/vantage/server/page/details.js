@@ -10,6 +10,8 @@ const MAX_FLOWS = 200;
 /** More rules are read than shown, because most of them may be auxiliary. */
 const MAX_FLOWS_READ = 2000;
 const MAX_BUSY_LINKS = 10;
+/** A rule allows its packets by going to this table. */
+const ALLOW = 250;
 
 function objectButton(kind, id, text, select) {
   return element("button", { type: "button", class: "tag", "data-key": `${kind} ${id}`, onclick: () => select({ kind, id }) }, text);
@@ -153,7 +155,7 @@ export class Details {
     const lines = (...texts) => element("ul", { class: "wrapped" }, texts.map(text => element("li", {}, text)));
     const instructionText = flow => [
       flow.meter === undefined ? [] : `meter:${flow.meter}`, flow.actions,
-      flow.gotoTable === undefined ? [] : `goto_table:${flow.gotoTable}`].flat().join(", ");
+      flow.gotoTable === undefined ? [] : flow.gotoTable === ALLOW ? "allow" : `goto_table:${flow.gotoTable}`].flat().join(", ");
     const wanted = flows.flows.filter(flow => this.#showsInternal || !flow.auxiliary);
     const shown = wanted.slice(0, MAX_FLOWS);
     const total = wanted.length + flows.total - flows.flows.length;

@@ -65,7 +65,8 @@ class FlowConfirmationTest {
   private List<FlowKey> desire(int firstPriority) {
     List<FlowRule> rules =
         IntStream.range(firstPriority, firstPriority + RULES)
-            .mapToObj(priority -> FlowRule.on(TestApi.S1).priority(priority).output(2).build())
+            .mapToObj(
+                priority -> FlowRule.on(TestApi.S1).table(0).priority(priority).output(2).build())
             .toList();
     NetworkCommands.addFlows(rules).forEach(api::submit);
     return rules.stream().map(FlowRule::key).toList();

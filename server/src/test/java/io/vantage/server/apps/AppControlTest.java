@@ -152,7 +152,7 @@ class AppControlTest {
   @Test
   void shouldRemoveARuleThatThisReplicaLearnsOfOnlyAfterTheAppHasStopped() {
     DatapathId dpid = new DatapathId(1);
-    FlowRule rule = FlowRule.on(dpid).owner("mine").build();
+    FlowRule rule = FlowRule.on(dpid).table(0).owner("mine").build();
     network.submit(new NetworkCommand.AssignSwitch(dpid, PartitionId.data(1))).join();
     network.submit(TestNetwork.connectCommand(dpid, 1)).join();
     want("1.0", 1);

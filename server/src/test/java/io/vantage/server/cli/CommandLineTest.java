@@ -283,7 +283,7 @@ class CommandLineTest {
 
   @Test
   void shouldTakeWhatAStoppedAppLeavesOffTheSwitches() {
-    FlowRule rule = FlowRule.on(TestApi.S1).priority(4).owner("acl").build();
+    FlowRule rule = FlowRule.on(TestApi.S1).table(0).priority(4).owner("acl").build();
     api.network.submit(new NetworkCommand.AddFlows(TestApi.S1, List.of(rule))).join();
     Group group = new Group(TestApi.S1, 78, Group.Type.ALL, List.of(), "acl");
     api.network.submit(new NetworkCommand.PutGroup(group)).join();

@@ -136,6 +136,7 @@ class NameCommandsTest {
             TestApi.S1,
             List.of(
                 FlowRule.on(TestApi.S1)
+                    .table(0)
                     .owner("forwarding")
                     .purpose(Purpose.internal("a path"))
                     .build())));

@@ -262,7 +262,7 @@ class ApiTest {
   void shouldShowWhatIsOnTheSwitchAlsoIfOthersHaveAddedIt() {
     api.send("POST", FLOWS, RULE);
     FlowRule ours = api.network.view().flow(key()).orElseThrow().rule();
-    FlowRule others = FlowRule.on(TestApi.S1).priority(7).actions(List.of()).build();
+    FlowRule others = FlowRule.on(TestApi.S1).table(0).priority(7).actions(List.of()).build();
     api.onSwitches.put(
         TestApi.S1,
         List.of(

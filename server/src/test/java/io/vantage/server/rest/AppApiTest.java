@@ -30,7 +30,7 @@ class AppApiTest {
   private static final String RULE =
       """
       context.addFlows(java.util.List.of(
-          FlowRule.on(new DatapathId(1)).priority(77).owner("mine").build()));
+          FlowRule.on(new DatapathId(1)).table(0).priority(77).owner("mine").build()));
       """;
   private static final String SETTINGS =
       """

@@ -54,7 +54,7 @@ class EventLimitsTest {
     }
 
     assertThat(api.send("GET", "/health", "").status()).isEqualTo(200);
-    api.submit(new AddFlows(TestApi.S1, List.of(FlowRule.on(TestApi.S1).build())));
+    api.submit(new AddFlows(TestApi.S1, List.of(FlowRule.on(TestApi.S1).table(0).build())));
     taps.forEach(tap -> tap.await(1));
     Answer refused = api.send("GET", "/api/v1/events", "");
     assertThat(refused.status()).isEqualTo(503);
@@ -139,7 +139,12 @@ class EventLimitsTest {
     List<FlowRule> rules =
         IntStream.range(0, ROUND)
             .mapToObj(
-                i -> FlowRule.on(TestApi.S1).priority(round * ROUND + i).actions(actions).build())
+                i ->
+                    FlowRule.on(TestApi.S1)
+                        .table(0)
+                        .priority(round * ROUND + i)
+                        .actions(actions)
+                        .build())
             .toList();
     for (int i = 0; i < ROUND; i += PART) {
       api.submit(new AddFlows(TestApi.S1, rules.subList(i, i + PART)));

@@ -107,7 +107,7 @@ class EventsApiTest {
                 KEPT, new Subscribers.Limits(1, KEPT, Duration.ofHours(1), Duration.ofHours(2)));
         EventTap tap = EventTap.open(slow.url(), "?types=flow-changed", "")) {
       for (int count = 1; count <= 20; count++) {
-        FlowRule rule = FlowRule.on(TestApi.S1).priority(count).build();
+        FlowRule rule = FlowRule.on(TestApi.S1).table(0).priority(count).build();
         slow.submit(new AddFlows(TestApi.S1, List.of(rule)));
         tap.await(count);
       }
@@ -120,8 +120,8 @@ class EventsApiTest {
 
     List<FlowRule> rules =
         List.of(
-            FlowRule.on(TestApi.S1).priority(1).build(),
-            FlowRule.on(TestApi.S1).priority(2).build());
+            FlowRule.on(TestApi.S1).table(0).priority(1).build(),
+            FlowRule.on(TestApi.S1).table(0).priority(2).build());
     api.submit(new AddFlows(TestApi.S1, rules));
 
     List<Received> told = tap.await(2);
@@ -217,7 +217,8 @@ class EventsApiTest {
     EventTap sw = tap("?dpid=2&types=flow-changed", "");
 
     rule(1);
-    api.submit(new AddFlows(TestApi.S2, List.of(FlowRule.on(TestApi.S2).priority(2).build())));
+    api.submit(
+        new AddFlows(TestApi.S2, List.of(FlowRule.on(TestApi.S2).table(0).priority(2).build())));
     api.send("PUT", "/api/v1/switches/2/meters/3", "{\"unit\":\"kbps\",\"rate\":1000}");
 
     assertThat(types(partition.await(2))).containsExactly("flow-changed", "meter-changed");
@@ -268,7 +269,8 @@ class EventsApiTest {
   }
 
   private void rule(int priority) {
-    FlowRule rule = FlowRule.on(TestApi.S1).priority(priority).output(PortNumbers.LOCAL).build();
+    FlowRule rule =
+        FlowRule.on(TestApi.S1).table(0).priority(priority).output(PortNumbers.LOCAL).build();
     api.submit(new AddFlows(TestApi.S1, List.of(rule)));
   }
 

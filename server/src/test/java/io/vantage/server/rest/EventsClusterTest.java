@@ -197,7 +197,7 @@ class EventsClusterTest {
     for (int i = first; i < first + RULES; i += 3) {
       List<FlowRule> rules =
           IntStream.range(i, i + 3)
-              .mapToObj(priority -> FlowRule.on(dpid).priority(priority).build())
+              .mapToObj(priority -> FlowRule.on(dpid).table(0).priority(priority).build())
               .toList();
       nodes.get(replica).submit(new AddFlows(dpid, rules));
     }
@@ -231,7 +231,7 @@ class EventsClusterTest {
       nodes.forEach(node -> get(node.cluster().addPartition(added)));
       everywhere(new AssignSwitch(dpid, added));
       everywhere(new ConnectSwitch(description(dpid), List.of()));
-      everywhere(new AddFlows(dpid, List.of(FlowRule.on(dpid).build())));
+      everywhere(new AddFlows(dpid, List.of(FlowRule.on(dpid).table(0).build())));
 
       try (EventTap returning = nodes.get(2).tap(START)) {
         await().until(() -> flows(of(added, staying.received())) == 1);

@@ -60,7 +60,7 @@ class WaitLimitTest {
     assertThat(answers).extracting(Answer::status).containsOnly(503);
     assertThat(List.copyOf(answers).get(0).body().path("detail").asText()).contains("waiting");
 
-    api.submit(new AddFlows(TestApi.S1, List.of(FlowRule.on(TestApi.S1).build())));
+    api.submit(new AddFlows(TestApi.S1, List.of(FlowRule.on(TestApi.S1).table(0).build())));
     await().until(() -> answers.size() == REQUESTS);
     assertThat(answers).filteredOn(a -> a.status() == 200).hasSize(Router.MAX_SLOW);
     for (int i = 0; i <= Router.MAX_WAITING; i++) {

@@ -173,6 +173,7 @@ public final class CommandLoad implements AutoCloseable {
 
   private static FlowRule.Builder dropRule(DatapathId dpid, int number) {
     return FlowRule.on(dpid)
+        .table(0)
         .priority(PRIORITY)
         .match(Field.ETH_DST.is(new MacAddress(FIRST_ADDRESS + number)))
         .owner(OWNER);

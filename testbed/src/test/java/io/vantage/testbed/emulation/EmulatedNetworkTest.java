@@ -38,7 +38,7 @@ class EmulatedNetworkTest {
     for (int i = 0; i < network.size().switches(); i++) {
       SwitchChannel channel = controller.next(SwitchChannel.class);
       TestController.install(
-          channel, FlowRule.on(channel.dpid()).output(PortNumbers.FLOOD).build());
+          channel, FlowRule.on(channel.dpid()).table(0).output(PortNumbers.FLOOD).build());
     }
     return network;
   }

@@ -89,7 +89,7 @@ class EmulatedSwitchTest {
   }
 
   private static FlowRule.Builder rule(int priority) {
-    return FlowRule.on(DPID).priority(priority).cookie(priority);
+    return FlowRule.on(DPID).table(0).priority(priority).cookie(priority);
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {

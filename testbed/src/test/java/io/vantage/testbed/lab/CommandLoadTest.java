@@ -43,7 +43,13 @@ class CommandLoadTest {
     byte[] answer =
         Json.write(
             new FlowChangeResponse(
-                Optional.empty(), Optional.empty(), 1, List.of(), Optional.empty(), List.of()));
+                Optional.empty(),
+                Optional.empty(),
+                1,
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                List.of()));
     exchange.sendResponseHeaders(200, answer.length);
     exchange.getResponseBody().write(answer);
     exchange.close();

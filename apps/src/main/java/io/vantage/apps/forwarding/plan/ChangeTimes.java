@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * When this replica has noticed the latest changes, by {@code AppContext.nanoTime}.
+ * When this replica has noticed the latest changes, by {@code InternalContext.nanoTime}.
  *
  * @param pathsNanos a change of the links, the switches or their costs
  * @param treeNanos a change of the tree that could lead to a loop if another replica missed it

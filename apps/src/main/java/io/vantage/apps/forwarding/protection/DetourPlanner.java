@@ -14,11 +14,11 @@ import io.vantage.model.rule.GroupEntry;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import io.vantage.path.SpanningTree;
 import java.time.Duration;
@@ -46,20 +46,20 @@ public final class DetourPlanner implements Input {
    */
   private static final Duration DELAY = Duration.ofMillis(300);
 
-  private final AppContext context;
+  private final InternalContext context;
   private final Facts<Detour> published;
   private final ExpiringSet<Group.Key> changedGroups;
   private List<Link> usable = List.of();
   private Map<Link, List<Link>> bestPaths = Map.of();
 
-  public DetourPlanner(AppContext context) {
+  public DetourPlanner(InternalContext context) {
     this.context = context;
     this.published = new Facts<>(context, Detour.class);
     this.changedGroups = new ExpiringSet<>(4 * Cables.MAX_LINKS, DELAY, context::nanoTime);
   }
 
   @Override
-  public void watch(AppContext app, Recomputation facts) {
+  public void watch(InternalContext app, Recomputation facts) {
     CoalescingTask afterDrain = new CoalescingTask(app, DELAY.multipliedBy(2), facts::request);
     CoalescingTask soon =
         new CoalescingTask(

@@ -6,8 +6,10 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
 import io.vantage.path.PathPair;
 import io.vantage.server.api.Commit;
+import io.vantage.server.api.Json;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.schema.Body;
+import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Description;
 import io.vantage.server.api.schema.Route;
 import java.util.List;
@@ -16,6 +18,9 @@ import java.util.Optional;
 /** Lists, adds and removes intents. */
 @Description("Connections between hosts or ports that the controller maintains.")
 public interface IntentApi {
+  String OWNER =
+      "The app that sends the request. Each app has its own names, so the ID of its intent is OWNER.NAME.";
+
   @Description("A path in one direction, and its backup.")
   record IntentPath(
       ConnectPoint from,
@@ -30,6 +35,7 @@ public interface IntentApi {
   @Description("An intent and its state. Its type is missing if the stored intent cannot be read.")
   record IntentResponse(
       @Description("ID chosen by the owner.") String id,
+      @Description("The app that owns the intent, if any.") Optional<String> owner,
       @Description("Cookie of the intent's flow rules.") int number,
       @Description("Installation state.") IntentStatus.State state,
       @Description("Why it has failed or is waiting, or which traffic it misses. Otherwise empty.")
@@ -51,7 +57,10 @@ public interface IntentApi {
 
   @Route(value = "PUT intents/{intent}", notes = "Has no effect if the stored intent is the same.")
   @Description("Adds or replaces an intent")
-  IntentResponse putIntent(Key intent, @Body IntentRequest definition);
+  IntentResponse putIntent(
+      Key intent,
+      @Description(OWNER) @Bounds(min = 1, max = Json.MAX_OWNER) Optional<String> owner,
+      @Body IntentRequest definition);
 
   @Route("POST intents")
   @Description("Adds an intent under a generated ID")
@@ -59,5 +68,7 @@ public interface IntentApi {
 
   @Route("DELETE intents/{intent}")
   @Description("Deletes an intent, and soon afterwards its flow rules")
-  Commit removeIntent(Key intent);
+  Commit removeIntent(
+      Key intent,
+      @Description(OWNER) @Bounds(min = 1, max = Json.MAX_OWNER) Optional<String> owner);
 }

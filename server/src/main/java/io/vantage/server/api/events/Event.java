@@ -45,7 +45,6 @@ public sealed interface Event {
       boolean connected,
       String openflow,
       int tables,
-      int forwardingTable,
       @JsonUnwrapped SwitchDescription description) {}
 
   /** The progress of a switch's move to another partition. */

@@ -27,6 +27,7 @@ public interface AlarmApi {
     REPLICA_FAULT,
     CLOCK_DIFFERS,
     APP_CRASHED,
+    APP_CONFLICT,
     UNREADABLE_FACT,
     STATE_DIFFERS,
     UPDATE_SKIPPED

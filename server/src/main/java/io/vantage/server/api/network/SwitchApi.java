@@ -28,10 +28,6 @@ public interface SwitchApi {
       @Description("OpenFlow version of the connection, for example 1.3.")
           Optional<String> openflow,
       @Description("Number of flow tables.") Optional<Integer> tables,
-      @Description(
-              "The flow table for forwarding rules. Packets pass the tables of all policies"
-                  + " before they reach it.")
-          Optional<Integer> forwardingTable,
       @JsonUnwrapped SwitchDescription description,
       @Description("Number of ports.") int ports,
       @JsonInclude Optional<PartitionId> partition,

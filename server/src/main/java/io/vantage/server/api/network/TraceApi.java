@@ -35,6 +35,9 @@ public interface TraceApi {
       DatapathId dpid,
       @Description("Port by which the packet has entered the switch.") long port,
       TracedRule rule,
+      @Description(
+              "The app that drops or forwards the packet, although this rule would forward it.")
+          Optional<String> overruledBy,
       @Description("Rules that match too, but were refused or have a lower priority.")
           List<TracedRule> skipped) {}
 

@@ -68,13 +68,18 @@ public interface FlowApi {
       })
   record FlowRequest(
       @Description(DPID) Optional<DatapathId> dpid,
-      @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
+      @Description("Flow table. If the owner is an app, 5 stands for the app's own table.")
+          @Bounds(max = 254)
+          @Default("0")
+          int table,
       @Description("If several rules match a packet, the highest priority wins.")
           @Bounds(max = 0xffff)
           @Default("100")
           int priority,
       @Default("{}") MatchSpec match,
-      @Description("Actions in order. Without any, the packet is dropped.") ActionSpec actions,
+      @Description(
+              "Actions in order. Without any, the packet is dropped. With 'allow' as the last one, it goes on to the other apps.")
+          ActionSpec actions,
       @Description("Next table for the packet. It must be a later one.") @Bounds(min = 1, max = 254)
           Optional<Integer> gotoTable,
       @Description("Meter to apply before the actions.") @Bounds(min = 1, max = Integer.MAX_VALUE)
@@ -161,6 +166,7 @@ public interface FlowApi {
               "One rule on each line, as for 'ovs-ofctl add-flows' or from 'ovs-ofctl dump-flows'. As there, the default priority is 32768.")
           @Bounds(min = 1, max = 8 << 20)
           String text,
+      @Description("Table of the lines that name none.") @Bounds(max = 254) @Default("0") int table,
       @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {}
 
   @Description("Identifies a flow rule on its switch.")
@@ -223,7 +229,7 @@ public interface FlowApi {
       return new FlowResponse(
           FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),
           new EntryStatus(entry.state(), reason, entry.revision()),
-          RuleText.text(entry.rule()),
+          RuleText.forOfctl(entry.rule()),
           isInternal,
           isInternal && !carriesTraffic(entry.rule()) && !entry.rule().owner().equals(Intent.OWNER),
           counters.map(FlowCounters::packets),
@@ -243,7 +249,7 @@ public interface FlowApi {
           new EntryStatus(FlowState.ADDED, "", 0),
           // An incomplete rule would mean something else, so it becomes a comment.
           (found.isFullyDecoded() ? "" : "# incomplete: ")
-              + RuleText.text(rule.withCookie(Cookies.withoutTag(rule.cookie()))),
+              + RuleText.forOfctl(rule.withCookie(Cookies.withoutTag(rule.cookie()))),
           /* internal= */ false,
           /* auxiliary= */ false,
           Optional.of(found.packets()),
@@ -260,6 +266,17 @@ public interface FlowApi {
     }
   }
 
+  @Description("Identifies a stored flow rule.")
+  record StoredKey(
+      DatapathId dpid,
+      @Description("Flow table.") int table,
+      @Description("Priority of the rule.") int priority,
+      MatchSpec match) {
+    public static StoredKey of(FlowKey key) {
+      return new StoredKey(key.dpid(), key.table(), key.priority(), MatchSpec.of(key.match()));
+    }
+  }
+
   @Description("Result of a change to flow rules.")
   record FlowChangeResponse(
       @Description("Partition of the last commit, if the request names one switch.")
@@ -267,6 +284,9 @@ public interface FlowApi {
       @Description("Log index of the last commit, if the request names one switch.")
           Optional<Long> index,
       @Description("Number of changed rules.") int rules,
+      @Description(
+              "The keys under which the rules were stored, if the request has waited for them and their owner is an app.")
+          Optional<List<StoredKey>> keys,
       @Description("The last commit in each partition.") List<Commit> commits,
       @Description("'ADDED' if the request has waited until the switches confirmed the rules.")
           Optional<AwaitedState> state,

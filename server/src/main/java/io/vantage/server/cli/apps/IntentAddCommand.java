@@ -120,7 +120,7 @@ final class IntentAddCommand implements Runnable {
   public void run() {
     IntentRequest definition = definition();
     IntentApi intents = api.of(IntentApi.class);
-    IntentResponse intent = intents.putIntent(name, definition);
+    IntentResponse intent = intents.putIntent(name, Optional.empty(), definition);
     if (wait) {
       String error = "intent " + name + " is stored but not installed";
       intent =

@@ -104,6 +104,7 @@ public final class IntentCommands {
       footer = "  vantage intent remove web")
   static void remove(
       @Mixin ApiOptions api, @Parameters(paramLabel = "INTENT", description = INTENT) Key name) {
-    api.printCommit(api.of(IntentApi.class).removeIntent(name), "removal committed");
+    api.printCommit(
+        api.of(IntentApi.class).removeIntent(name, Optional.empty()), "removal committed");
   }
 }

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Streams;
 import io.vantage.model.DatapathId;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.TargetSwitch;
@@ -145,7 +146,10 @@ public final class FlowCommands {
         Streams.concat(
                     rule.meter().map(meter -> "meter:" + meter).stream(),
                     rule.actions().items().stream(),
-                    rule.gotoTable().map(table -> "goto_table:" + table).stream())
+                    rule
+                        .gotoTable()
+                        .map(table -> table == FlowRule.ALLOW ? "allow" : "goto_table:" + table)
+                        .stream())
                 .collect(joining(","))
             + notShown(flow.unknownActions());
     return text.isEmpty() ? "drop" : text.strip();
@@ -231,7 +235,8 @@ public final class FlowCommands {
                 + " cannot be combined with a whole rule. Write everything into the rule");
       }
       return Optional.of(
-          new FlowTextRequest(line.orElseGet(() -> read(file.orElseThrow())), OWNER));
+          new FlowTextRequest(
+              line.orElseGet(() -> read(file.orElseThrow())), /* table= */ 0, OWNER));
     }
 
     private static String read(String file) {

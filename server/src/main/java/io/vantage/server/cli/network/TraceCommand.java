@@ -156,25 +156,29 @@ public final class TraceCommand extends LocalCommand {
   private void print(TracedPacket packet) {
     Table table = new Table("IN PORT", "TABLE", "PRIORITY", "OWNER", "ACTIONS", "MATCH", "PURPOSE");
     for (TraceStep step : packet.steps()) {
-      addRow(table, step.dpid() + "/" + step.port(), step.rule());
+      addRow(table, step.dpid() + "/" + step.port(), step.rule(), step.overruledBy());
       step.skipped().stream()
           .filter(rule -> rule.priority() > 0 || rule.refusal().isPresent())
           .forEach(
               rule ->
-                  addRow(table, rule.refusal().isPresent() ? "  refused:" : "  shadows:", rule));
+                  addRow(
+                      table,
+                      rule.refusal().isPresent() ? "  refused:" : "  shadows:",
+                      rule,
+                      Optional.empty()));
     }
     if (!packet.steps().isEmpty()) {
       table.print(api.out());
     }
   }
 
-  private void addRow(Table table, String label, TracedRule rule) {
+  private void addRow(Table table, String label, TracedRule rule, Optional<String> overruledBy) {
     table.row(
         label,
         api.tableLabel(rule.table()),
         rule.priority(),
         owner(rule),
-        rule.actions(),
+        rule.actions() + overruledBy.map(app -> " (overruled by " + app + ")").orElse(""),
         rule.match() + rule.refusal().map(why -> " (" + why + ")").orElse(""),
         rule.purpose());
   }

@@ -87,7 +87,7 @@ class BackupCommandsTest {
             - {match: in_port=1, actions: "push_vlan:0x8100,output:2"}
       """;
 
-  private static final FlowRule OF_APP = FlowRule.on(S1).priority(5).owner("acl").build();
+  private static final FlowRule OF_APP = FlowRule.on(S1).table(0).priority(5).owner("acl").build();
 
   @TempDir private Path directory;
   private final TestApi api = new TestApi();
@@ -248,7 +248,8 @@ class BackupCommandsTest {
   private Path backup() throws IOException {
     succeed(api, "import", file(DOCUMENT));
     api.connect(new DatapathId(3), "p2");
-    api.submit(new AddFlows(new DatapathId(3), List.of(FlowRule.on(new DatapathId(3)).build())));
+    api.submit(
+        new AddFlows(new DatapathId(3), List.of(FlowRule.on(new DatapathId(3)).table(0).build())));
     api.submit(new SetConfiguration(TestApi.HIDDEN_KEY, "of the old cluster"));
     byte[] jar =
         AppJars.app(
@@ -372,6 +373,7 @@ class BackupCommandsTest {
             .mapToObj(
                 i ->
                     FlowRule.on(i % 2 == 0 ? S1 : S2)
+                        .table(0)
                         .match(Field.ETH_DST.is(new MacAddress(i)))
                         .output(1)
                         .build())

@@ -37,7 +37,7 @@ class EventsCommandTest {
   static void startApi() {
     api = new TestApi();
     for (int priority = 1; priority <= 3; priority++) {
-      FlowRule rule = FlowRule.on(TestApi.S1).priority(priority).output(2).build();
+      FlowRule rule = FlowRule.on(TestApi.S1).table(0).priority(priority).output(2).build();
       api.submit(new AddFlows(TestApi.S1, List.of(rule)));
     }
   }
@@ -129,7 +129,7 @@ class EventsCommandTest {
     await()
         .until(
             () -> {
-              FlowRule rule = FlowRule.on(TestApi.S2).priority(priority[0]++).build();
+              FlowRule rule = FlowRule.on(TestApi.S2).table(0).priority(priority[0]++).build();
               api.submit(new AddFlows(TestApi.S2, List.of(rule)));
               return run.isDone();
             });

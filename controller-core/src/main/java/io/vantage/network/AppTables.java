@@ -1,0 +1,213 @@
+package io.vantage.network;
+
+import com.google.common.collect.Maps;
+import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.AppStage;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.ReservedMetadata;
+import io.vantage.model.text.RuleText;
+import io.vantage.network.topology.Topology;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Gives each app of a user a flow table, whose number is the same on all switches, and puts the
+ * app's rules there. An app keeps its table when it stops, until another app needs it.
+ */
+public final class AppTables {
+  /** The configuration has this prefix and a table as a key, and a {@link Claim} as its value. */
+  public static final String KEY_PREFIX = "app.table.";
+
+  /**
+   * Says who has a table.
+   *
+   * @param number is higher than those of all earlier claims
+   */
+  private record Claim(long number, String app) {
+    static Claim parse(String text) {
+      int space = text.indexOf(' ');
+      return new Claim(Long.parseLong(text.substring(0, space)), text.substring(space + 1));
+    }
+
+    String text() {
+      return number + " " + app;
+    }
+  }
+
+  private AppTables() {}
+
+  private static SortedMap<Integer, Claim> claims(NetworkView view) {
+    Map<String, String> configuration = view.configuration();
+    SortedMap<Integer, Claim> claims = new TreeMap<>();
+    numbers()
+        .filter(table -> configuration.containsKey(KEY_PREFIX + table))
+        .forEach(table -> claims.put(table, Claim.parse(configuration.get(KEY_PREFIX + table))));
+    return claims;
+  }
+
+  /** Returns the app of each table that has been given out. */
+  public static SortedMap<Integer, String> all(NetworkView view) {
+    return Maps.transformValues(claims(view), Claim::app);
+  }
+
+  private static IntStream numbers() {
+    return IntStream.range(AppStage.FIRST_OWN, AppStage.FIRST_OWN + AppStage.MAX_APPS);
+  }
+
+  public static Optional<Integer> of(NetworkView view, String app) {
+    return Maps.filterValues(all(view), app::equals).keySet().stream().findFirst();
+  }
+
+  /**
+   * Returns an app's table, and gives it one if necessary. The future fails with a {@link
+   * CommandRejectedException} if all tables are in use.
+   *
+   * @param runs tests whether another app runs
+   */
+  public static CompletableFuture<Integer> claim(
+      Network network, String app, Predicate<String> runs) {
+    return of(network.view(), app)
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(
+            () ->
+                network
+                    .change(() -> claimCommand(network.view(), app, runs))
+                    .thenCompose(done -> claim(network, app, runs)));
+  }
+
+  /** Another app may be faster, so the command may have no effect. */
+  private static NetworkCommand claimCommand(NetworkView view, String app, Predicate<String> runs) {
+    SortedMap<Integer, Claim> claims = claims(view);
+    String claim =
+        new Claim(1 + claims.values().stream().mapToLong(Claim::number).max().orElse(0), app)
+            .text();
+    OptionalInt free =
+        IntStream.concat(
+                numbers()
+                    .filter(
+                        table -> claims.containsKey(table) && claims.get(table).app.equals(app)),
+                numbers().filter(table -> !claims.containsKey(table) && !hasRules(view, table)))
+            .findFirst();
+    if (free.isPresent()) {
+      return new NetworkCommand.InitializeConfiguration(KEY_PREFIX + free.getAsInt(), claim);
+    }
+    // The oldest claim goes first, because the rules for a new one may still be on their way.
+    return claims.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Claim::number)))
+        .filter(old -> !runs.test(old.getValue().app) && !hasRules(view, old.getKey()))
+        .findFirst()
+        .map(
+            old ->
+                new NetworkCommand.ReplaceConfiguration(
+                    KEY_PREFIX + old.getKey(), old.getValue().text(), Optional.of(claim)))
+        .orElseThrow(
+            () ->
+                new CommandRejectedException(
+                    "no flow table is free for %s, because %d apps run or have rules. Stop one of them, or remove its rules: %s"
+                        .formatted(app, AppStage.MAX_APPS, String.join(", ", all(view).values()))));
+  }
+
+  /** Returns whether any switch has a stored rule in a table, apart from its table-miss rule. */
+  private static boolean hasRules(NetworkView view, int table) {
+    return view.assignments().keySet().stream()
+        .anyMatch(
+            dpid ->
+                !view.flows(
+                        dpid, entry -> entry.rule().table() == table && !entry.rule().isTableMiss())
+                    .isEmpty());
+  }
+
+  /** Returns whether an app means its own table by this number. */
+  public static boolean meansOwn(int table) {
+    return table == Stage.FORWARDING.ordinal() || AppStage.isOwn(table);
+  }
+
+  /**
+   * Returns the key under which an app's rule is stored.
+   *
+   * @param own the app's table
+   */
+  public static FlowKey place(FlowKey key, int own, Topology topology) {
+    SwitchInfo sw = topology.switches().get(key.dpid());
+    return sw == null || !meansOwn(key.table())
+        ? key
+        : new FlowKey(
+            key.dpid(),
+            sw.hasAppTables() ? own : sw.table(Stage.FORWARDING),
+            key.priority(),
+            key.match());
+  }
+
+  /**
+   * Returns an app's rule as it is stored.
+   *
+   * @param own the app's table
+   * @throws CommandRejectedException if the rule cannot work there
+   */
+  public static FlowRule place(FlowRule rule, int own, Topology topology) {
+    int table = place(rule.key(), own, topology).table();
+    if (!AppStage.isOwn(table)) {
+      refuseIf(
+          AppStage.combines(table), rule, "names a table that Vantage needs to combine the apps");
+      return resolveAllow(rule.toBuilder().table(table).build(), topology);
+    }
+    int next = rule.gotoTable().orElse(FlowRule.ALLOW);
+    boolean allows = rule.allows() || next == Stage.SOURCES.ordinal();
+    refuseIf(
+        rule.isTableMiss(),
+        rule,
+        "would replace Vantage's table-miss rule. Give a rule for all packets priority 1");
+    refuseIf(
+        !allows
+            && next != FlowRule.ALLOW
+            && (next < AppStage.FIRST_OF_PIPELINES || AppStage.combines(next)),
+        rule,
+        "goes to a table that is not free. Use the tables from 60 to 245 for a pipeline of your own");
+    for (Field register : ReservedMetadata.REGISTERS) {
+      refuseIf(
+          rule.match().get(register).isPresent(),
+          rule,
+          "matches a register that Vantage reserves. Use one of reg0 to reg7");
+    }
+    return (allows ? rule.toBuilder().allow() : rule.toBuilder()).table(table).build();
+  }
+
+  /**
+   * Lets a rule outside the tables of apps allow its packets by going to the next stage.
+   *
+   * @throws CommandRejectedException if there is none
+   */
+  public static FlowRule resolveAllow(FlowRule rule, Topology topology) {
+    SwitchInfo sw = topology.switches().get(rule.dpid());
+    if (!rule.allows() || sw == null) {
+      return rule;
+    }
+    refuseIf(
+        !sw.hasAllTables(),
+        rule,
+        "cannot let its packets go on, because Vantage can use only one table of switch "
+            + rule.dpid()
+            + ". Give the rule an output, or use OpenFlow 1.3");
+    refuseIf(
+        rule.table() > Stage.FORWARDING.ordinal(),
+        rule,
+        "cannot allow its packets in this table. End it with resubmit(,6) instead");
+    return rule.toBuilder().gotoTable(rule.table() + 1).build();
+  }
+
+  private static void refuseIf(boolean condition, FlowRule rule, String problem) {
+    if (condition) {
+      throw new CommandRejectedException("'" + RuleText.text(rule) + "' " + problem);
+    }
+  }
+}

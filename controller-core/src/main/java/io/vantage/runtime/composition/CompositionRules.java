@@ -1,0 +1,308 @@
+package io.vantage.runtime.composition;
+
+import static io.vantage.network.Composition.ASKED;
+import static io.vantage.network.Composition.CLAIMANT;
+import static io.vantage.network.Composition.METER;
+import static io.vantage.network.Composition.REQUESTER;
+import static io.vantage.network.Composition.STATE;
+import static io.vantage.network.Composition.VISITED;
+
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
+import io.vantage.model.DatapathId;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.layout.AppStage;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.Purpose;
+import io.vantage.network.Composition;
+import io.vantage.network.Composition.Flag;
+import io.vantage.network.NetworkView;
+import io.vantage.northbound.PacketKind;
+import io.vantage.northbound.Step;
+import io.vantage.northbound.Wait;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Computes the rules of the {@link AppStage} tables for one switch. It is a pure function.
+ *
+ * @param tables the tables of the apps that use the switch. If several forward a packet, the first
+ *     one wins
+ * @param rules all rules of the switch that the {@link Composition} includes
+ * @param meters the IDs of the meters that these rules may use
+ */
+public record CompositionRules(
+    DatapathId dpid, List<Integer> tables, List<FlowRule> rules, List<Integer> meters) {
+  private static final int FIRST_VISIT_PRIORITY = 100;
+
+  /**
+   * The order in which rules are added. They are removed in the reverse order. So no packet skips
+   * an app, or meets an empty table, while another app comes or goes.
+   */
+  private enum Layer {
+    TABLES,
+    ENTRY,
+    SHARING,
+    VISITS,
+    /** A missing exception only costs packet-ins, so nothing waits for it. */
+    EXCEPTIONS_TO_REQUESTS
+  }
+
+  private Layer layerOf(FlowRule rule) {
+    if (List.of(Composition.deferKey(dpid), Composition.askKey(dpid)).contains(rule.key())) {
+      return Layer.ENTRY;
+    } else if (rule.table() == AppStage.NEXT_APP.number() && rule.priority() > 0) {
+      return rule.priority() < FIRST_VISIT_PRIORITY ? Layer.SHARING : Layer.VISITS;
+    }
+    return rule.table() == AppStage.REQUESTS.number() && rule.drops()
+        ? Layer.EXCEPTIONS_TO_REQUESTS
+        : Layer.TABLES;
+  }
+
+  /** Returns the rules that the switch should have next, given those that are stored. */
+  public Step<List<FlowRule>> next(Map<FlowKey, FlowEntry> stored) {
+    ListMultimap<Layer, FlowRule> desired = Multimaps.index(finalRules(), this::layerOf);
+    List<FlowRule> next = new ArrayList<>(desired.get(Layer.EXCEPTIONS_TO_REQUESTS));
+    List<Layer> layers = List.of(Layer.TABLES, Layer.ENTRY, Layer.SHARING, Layer.VISITS);
+    boolean isReady = true;
+    for (Layer layer : layers) {
+      if (isReady) {
+        next.addAll(desired.get(layer));
+        isReady =
+            desired.get(layer).stream().allMatch(rule -> isConfirmed(rule, stored.get(rule.key())));
+      }
+    }
+    // What is stored stays until the new rules are complete, and the later layers have gone.
+    Set<FlowKey> keys = desired.values().stream().map(FlowRule::key).collect(Collectors.toSet());
+    for (Layer layer : Lists.reverse(layers)) {
+      List<FlowEntry> old =
+          stored.values().stream().filter(entry -> layerOf(entry.rule()) == layer).toList();
+      if (isReady) {
+        isReady = old.stream().allMatch(entry -> keys.contains(entry.rule().key()));
+      } else {
+        old.stream()
+            .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
+            .forEach(entry -> next.add(entry.rule()));
+      }
+    }
+    boolean isStuck = stored.values().stream().anyMatch(entry -> entry.state() == FlowState.FAILED);
+    return isReady
+        ? Step.done(next)
+        : Step.waiting(next, isStuck ? new Wait.PossibleChange(dpid) : new Wait.Confirmation(dpid));
+  }
+
+  private static boolean isConfirmed(FlowRule rule, FlowEntry stored) {
+    return stored != null
+        && stored.state() == FlowState.ADDED
+        && stored.rule().actions().equals(rule.actions());
+  }
+
+  private List<FlowRule> finalRules() {
+    if (tables.isEmpty()) {
+      return List.of();
+    }
+    List<FlowRule.Builder> all = new ArrayList<>(visits());
+    all.addAll(verdicts());
+    boolean isShared =
+        tables.size() > 1
+            || rules.stream()
+                .anyMatch(rule -> !AppStage.isOwn(rule.table()) && !rule.isTableMiss());
+    if (isShared) {
+      all.addAll(metering());
+      all.addAll(requests());
+    }
+    return Lists.transform(all, FlowRule.Builder::build);
+  }
+
+  /** Each app has one rule that leads to it. The app that wins is visited last. */
+  private List<FlowRule.Builder> visits() {
+    List<FlowRule.Builder> visits = new ArrayList<>();
+    for (int table : tables) {
+      visits.add(rule(AppStage.NEXT_APP, 0, "on to the next app").table(table).allow());
+      visits.add(
+          rule(AppStage.NEXT_APP, visitPriority(tables.indexOf(table)), "on to the next app")
+              .match(notVisited(table))
+              .actions(Composition.mark(VISITED, table), new Action.Resubmit(table)));
+    }
+    visits.add(
+        rule(AppStage.NEXT_APP, 0, "all apps have seen it").gotoTable(AppStage.VERDICT.number()));
+    return visits;
+  }
+
+  private static int visitPriority(int rank) {
+    return FIRST_VISIT_PRIORITY + 2 * rank;
+  }
+
+  private static Match notVisited(int table) {
+    return Match.of(VISITED.is(0, AppStage.bit(table)));
+  }
+
+  /**
+   * The registers are cleared at the end, because the router sends a packet through the apps again.
+   */
+  private List<FlowRule.Builder> verdicts() {
+    Action exit = new Action.Exit();
+    return List.of(
+        rule(AppStage.DEFER, 0, "the other apps come first")
+            .actions(Flag.DEFERRED.set(true), Flag.CLAIMED.set(false), resubmit(AppStage.NEXT_APP))
+            .gotoTable(AppStage.WINNER.number()),
+        rule(AppStage.VERDICT, 4, "an app drops it").match(Flag.DROPPED.is(true)).actions(exit),
+        rule(AppStage.VERDICT, 3, "a handler forwards it")
+            .match(Flag.CLAIMED.is(true))
+            .actions(new Action.Output(PortNumbers.CONTROLLER), exit),
+        rule(AppStage.VERDICT, 2, "a rule forwards it")
+            .match(Flag.DEFERRED.is(true))
+            .actions(set(STATE, Flag.WON.bit()), set(VISITED, 0)),
+        rule(AppStage.VERDICT, 1, "a table-miss rule drops it").match(Flag.MISSED.is(true)).drop(),
+        rule(AppStage.VERDICT, 0, "no app drops or forwards it")
+            .actions(set(STATE, 0), set(VISITED, 0), new Action.Resubmit(Stage.SOURCES.ordinal())),
+        rule(AppStage.WINNER, 1, "this rule wins").match(Flag.WON.is(true)).actions(set(STATE, 0)),
+        rule(AppStage.WINNER, 0, "another app has decided").actions(exit));
+  }
+
+  private List<FlowRule.Builder> metering() {
+    List<Action> toNextMeter = List.of(new Action.Pop(METER), resubmit(AppStage.METERS));
+    List<FlowRule.Builder> metering = new ArrayList<>();
+    meters.forEach(
+        meter ->
+            metering.add(
+                rule(AppStage.METERS, 1, "the meter of an app")
+                    .match(METER.is(meter))
+                    .meter(meter)
+                    .actions(toNextMeter)));
+    metering.add(rule(AppStage.METERS, 1, "no further meter").match(METER.is(0)).drop());
+    metering.add(rule(AppStage.METERS, 0, "a meter that does not exist").actions(toNextMeter));
+    metering.add(
+        rule(AppStage.NEXT_APP, Composition.sharedKey(dpid).priority(), "all apps have seen it")
+            .actions(resubmit(AppStage.METERS))
+            .gotoTable(AppStage.VERDICT.number()));
+    return metering;
+  }
+
+  /**
+   * The handlers get a packet first, because the switch could not resume the rules that wait to
+   * forward it. The packet then returns, and meets each rule once.
+   */
+  private List<FlowRule.Builder> requests() {
+    ListMultimap<Integer, FlowRule> asking =
+        Multimaps.index(Iterables.filter(rules, Composition::asks), FlowRule::table);
+    if (asking.isEmpty()) {
+      return List.of();
+    }
+    List<FlowRule.Builder> requests = new ArrayList<>();
+    rules.stream()
+        .filter(
+            rule ->
+                asking.get(rule.table()).stream()
+                    .anyMatch(
+                        other ->
+                            other == rule
+                                || (rule.priority() > other.priority()
+                                    && rule.match().overlaps(other.match()))))
+        .forEach(rule -> requests.add(requestFor(rule)));
+    List<Action> lookups = new ArrayList<>(List.of(set(ASKED, 0)));
+    for (int table : Collections2.filter(tables, asking::containsKey)) {
+      Collections.addAll(lookups, set(REQUESTER, table), resubmit(AppStage.REQUESTS));
+      requests.add(
+          rule(AppStage.NEXT_APP, visitPriority(tables.indexOf(table)) + 1, "a handler forwards it")
+              .match(STATE.is((long) table << CLAIMANT.offset(), CLAIMANT.mask().longValue()))
+              .actions(
+                  new Action.Load(0, CLAIMANT),
+                  Flag.CLAIMED.set(true),
+                  resubmit(AppStage.NEXT_APP)));
+    }
+    Collections.addAll(lookups, set(REQUESTER, 0), Flag.HANDLED.set(true));
+    FlowKey ask = Composition.askKey(dpid);
+    Collections.addAll(
+        requests,
+        rule(AppStage.REQUESTS, ask.priority(), "the handlers of apps come first")
+            .table(ask.table())
+            .match(ask.match())
+            .actions(lookups)
+            .gotoTable(AppStage.HANDLERS.number()),
+        rule(AppStage.HANDLERS, 2, "no handler wants it")
+            .match(ASKED.is(0))
+            .actions(new Action.Resubmit(Stage.FORWARDING.ordinal())),
+        rule(AppStage.HANDLERS, 1, "packets that an app has requested")
+            .cookie(PacketKind.REQUEST_COOKIE)
+            .output(PortNumbers.CONTROLLER));
+    return requests;
+  }
+
+  /** If the rule is the app's own, {@code VISITED} tells the controller to look for its cookie. */
+  private static FlowRule.Builder requestFor(FlowRule rule) {
+    FlowRule.Builder request =
+        Composition.request(rule).toBuilder().cookie(0).idleTimeoutSeconds(0).hardTimeoutSeconds(0);
+    if (!Composition.asks(rule)) {
+      return request.purpose(Purpose.plumbing("packets that an app handles by a rule"));
+    }
+    Action ask = Composition.mark(ASKED, rule.table());
+    return request
+        .cookie(PacketKind.REQUEST_COOKIE)
+        .purpose(Purpose.plumbing("packets that an app has requested"))
+        .actions(
+            rule.cookie() == PacketKind.REQUEST_COOKIE
+                ? List.of(ask)
+                : List.of(ask, Composition.mark(VISITED, rule.table())));
+  }
+
+  private FlowRule.Builder rule(AppStage stage, int priority, String purpose) {
+    return FlowRule.on(dpid)
+        .table(stage.number())
+        .priority(priority)
+        .purpose(Purpose.plumbing(purpose));
+  }
+
+  private static Action set(Field register, long value) {
+    return new Action.SetField(register.is(value));
+  }
+
+  private static Action resubmit(AppStage stage) {
+    return new Action.Resubmit(stage.number());
+  }
+
+  /** Returns whether a switch has confirmed everything that an app's rule needs besides itself. */
+  public static boolean isInForce(FlowRule rule, NetworkView view) {
+    DatapathId dpid = rule.dpid();
+    Predicate<FlowKey> isAdded =
+        key -> view.flow(key).filter(entry -> entry.state() == FlowState.ADDED).isPresent();
+    boolean isVisited =
+        IntStream.range(0, AppStage.MAX_APPS)
+            .mapToObj(
+                rank ->
+                    new FlowKey(
+                        dpid,
+                        AppStage.NEXT_APP.number(),
+                        visitPriority(rank),
+                        notVisited(rule.table())))
+            .anyMatch(isAdded);
+    if (!isVisited || view.flow(Composition.sharedKey(dpid)).isEmpty()) {
+      return isVisited;
+    }
+    return rule.meter().stream()
+            .allMatch(
+                meter ->
+                    isAdded.test(
+                        new FlowKey(dpid, AppStage.METERS.number(), 1, Match.of(METER.is(meter)))))
+        && (!Composition.asks(rule)
+            || (isAdded.test(Composition.request(rule).key())
+                && isAdded.test(Composition.askKey(dpid))
+                && Composition.of(view, dpid).asking().contains(rule.table())));
+  }
+}
