@@ -11,7 +11,9 @@ from scapy.layers.inet6 import ICMPv6ND_NA, ICMPv6ND_NS, ICMPv6NDOptDstLLAddr, I
 from scapy.layers.l2 import ARP, Dot1Q, Ether
 from scapy.layers.sctp import SCTP, SCTPChunkCookieAck
 
-ANY = "dl_src dl_dst metadata tun_id tun_src tun_dst " + " ".join(f"reg{number}" for number in range(16))
+ANY = "dl_src dl_dst metadata tun_id tun_src tun_dst " + " ".join(
+    f"reg{number}" for number in (*range(8), *range(12, 16))
+)
 IPV4 = "nw_src nw_dst ip_dscp nw_ecn nw_ttl"
 IPV6 = "ipv6_src ipv6_dst ipv6_label ip_dscp nw_ecn nw_ttl"
 PROTOCOLS = {
@@ -110,6 +112,8 @@ class Generator(random.Random):
             actions += [self.encapsulation(protocol, tagged), self.output()]
         elif self.random() < 0.3:
             written = [self.rewrite(protocol) for _ in range(self.randint(0, 2))]
+            # In an action set, ovs-ofctl accepts mod_tp_dst even for protocols without ports. Vantage does not.
+            written = [action for action in written if not action.startswith("mod_tp_dst")]
             actions += self.sample(["clear_actions", "", ""], 1) + [
                 f"write_actions({','.join([*written, self.output()])})"
             ]

@@ -164,6 +164,7 @@ FORWARDERS = {"learning_switch", "shortest_path", "spanning_tree"}
 def running(example: str, failures: list[BaseException]) -> Iterator[App]:
     with mock.patch.object(App, "run"):
         app = runpy.run_path(str(HOME / "python" / "examples" / f"{example}.py"))["app"]
+    app._replicas.is_tested = False  # Another test may have imported the kit, which keeps apps off real controllers.
     app._on_failure = lambda error: None if "another app with the name" in str(error) else failures.append(error)
     app.start()
     try:

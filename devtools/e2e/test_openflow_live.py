@@ -63,7 +63,7 @@ def ages(ovs, name: str) -> list[float]:
 
 @pytest.mark.parametrize("protocol, dpid, count", [("OpenFlow13", 10, 5000), ("OpenFlow14", 20, 1000)])
 def test_should_install_the_same_rules_as_ofctl(ovs, protocol, dpid, count):
-    generator, vantage = Generator(SEED), Client("random")
+    generator, vantage = Generator(SEED), Client("rest")  # An operator can use all tables.
     rules = {n: generator.rule(n, generator.randint(0, LAST_TABLE)) for n in range(FIRST, FIRST + count)}
     ours, from_dump, theirs, from_list = (bridge(ovs, dpid + i, i < 2, protocol) for i in range(4))
 
@@ -76,7 +76,7 @@ def test_should_install_the_same_rules_as_ofctl(ovs, protocol, dpid, count):
     # Each program reads what the other one prints.
     vantage.add_flows(dpid + 1, ovs.ofctl("dump-flows", theirs))
     assert_same(dump(ovs, from_dump), expected, rules)
-    listed = [flow.text for flow in vantage.flows(dpid) if flow.owner == "random"]
+    listed = [flow.text for flow in vantage.flows(dpid) if flow.owner == "rest"]
     ovs.ofctl("add-flows", from_list, "-", text="\n".join(listed))
     assert_same(dump(ovs, from_list), expected, rules)
 

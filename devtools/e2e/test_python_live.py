@@ -41,8 +41,8 @@ class ExamplesTest(LiveTest):
         eventually(lambda: not self.forwarding_rules(), "the app's rules are gone")
 
     def forwarding_rules(self) -> list[str]:
-        rules = self.net.do("ofctl", args=["dump-flows", "s1", "table=5"])["out"].splitlines()
-        return [rule for rule in rules if "dl_dst" in rule]
+        rules = self.net.do("ofctl", args=["dump-flows", "s1"])["out"].splitlines()
+        return [rule for rule in rules if "dl_dst=00:" in rule]
 
     def ping_all(self, app: Program) -> None:
         await_convergence()
@@ -81,6 +81,6 @@ class ExamplesTest(LiveTest):
             self.ping_all(app)
             kill_replica("r1")
             eventually(lambda: app.said.count("ready") == 2, "the app has moved")
-            self.net.do("ofctl", args=["del-flows", "s1", "table=5,dl_dst=00:00:00:00:00:03"])
+            self.net.do("ofctl", args=["del-flows", "s1", "dl_dst=00:00:00:00:00:03"])
             self.ping_all(app)
             self.stop(app)

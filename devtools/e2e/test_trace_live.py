@@ -274,8 +274,7 @@ def test_should_cover_fragments_beside_a_stateful_firewall_and_unusual_rules(net
         await_convergence()
         assert vantage("apps/fragments")["replicas"]["r1"]["failures"] == 0
         # One rule sends the fragments of UDP to the controller, and one drops those for the port.
-        # The third does that in the table where the rules of other apps look for drops (ADR 65).
-        assert vantage("flows?owner=fragments")["total"] == 3
+        assert vantage("flows?owner=fragments")["total"] == 2
     finally:
         vantage("switches/s2/flows/text", "DELETE", rules)
         command("app", "settings", "acl", "rules=[]")

@@ -11,7 +11,9 @@ public interface PacketHandler {
    * Handles a packet without blocking. The packets of one switch arrive in order.
    *
    * @param from handle of the switch, valid only during the call
-   * @return true if the packet has been handled, false to offer it to the next app
+   * @return true if the app has decided, which drops the packet unless the handler has sent it out.
+   *     False means that the app has no objection. The other apps of users get the packet in both
+   *     cases, and a drop by any of them wins
    */
   boolean handle(PacketIn packet, Switch from);
 }

@@ -68,8 +68,8 @@ public interface Switch {
   /**
    * Removes the ephemeral rules whose cookie equals {@code cookie} in the bits of {@code mask}.
    *
-   * @param mask selects from the 48 cookie bits that apps can use. A mask of 0 removes the rules of
-   *     all apps
+   * @param mask selects from the 24 cookie bits of an ephemeral rule. A mask of 0 removes all
+   *     ephemeral rules of this app. Those of other apps always stay
    * @return false if the switch is gone or its queue is full. An OpenFlow 1.0 switch must list its
    *     rules first, so the result is also false while an earlier call is in progress
    */

@@ -1,9 +1,11 @@
 package io.vantage.apps.fragments;
 
 import com.google.auto.service.AutoService;
+import io.vantage.apps.acl.Acl;
 import io.vantage.apps.policy.FragmentLabel;
 import io.vantage.apps.policy.FragmentRules;
 import io.vantage.apps.policy.RuleList;
+import io.vantage.apps.portsecurity.PortSecurity;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
@@ -84,9 +86,14 @@ public final class Fragments implements InternalApp {
     return FragmentRules.needsFragmentRule(entry.rule().match()) && isCovered(entry.rule());
   }
 
-  /** Policies bring their own fragment rules, and the requests of apps get none. */
+  /**
+   * Policies bring their own fragment rules. The other checks of the firewall and of port security
+   * need none, and neither do the requests of apps.
+   */
   private static boolean isCovered(FlowRule rule) {
     return !RuleList.isPolicyRule(rule)
+        && !rule.owner().equals(Acl.NAME)
+        && !rule.owner().equals(PortSecurity.NAME)
         && !AppStage.combines(rule.table())
         && rule.cookie() != PacketKind.REQUEST_COOKIE;
   }

@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 @AutoService(App.class)
 public final class PortSecurity implements InternalApp {
-  static final String NAME = "port-security";
+  public static final String NAME = "port-security";
   private static final int MAX_LINES = 1000;
 
   /**

@@ -274,6 +274,9 @@ final class ActionParser {
       MatchField value =
           MatchText.condition(Clause.of(field, clause.value()), match.fields(), target);
       checkArgument(value.isExact(), "a mask is not allowed here");
+      checkArgument(
+          !List.of(Field.Protocol.ICMP, Field.Protocol.ICMPV6).contains(value.field().protocol()),
+          "ICMP has no ports. To change its type or code, use set_field");
       return List.of(new Action.SetField(value));
     }
     Action set =

@@ -127,15 +127,17 @@ class RemoteAppsTest {
   }
 
   @Test
-  void shouldOfferPacketsByOrderAndThenByName() throws Exception {
+  void shouldOfferPacketsToAllAppsAndLetTheFirstNameForward() throws Exception {
     run(
         1,
         world -> {
-          Client last = world.subscribe("a", 0, SECOND, true);
-          Client second = world.subscribe("c", 1, FIRST, false);
-          Client first = world.subscribe("b", 2, 0, false);
+          Client last = world.subscribe("c", 0, SECOND, false);
+          Client second = world.subscribe("b", 1, FIRST, false);
+          Client first = world.subscribe("a", 2, 0, false);
           world.send(9);
-          assertThat(List.of(first.offered, second.offered, last.offered)).containsExactly(9, 9, 0);
+          assertThat(List.of(first.offered, second.offered, last.offered)).containsOnly(9);
+          assertThat(world.left(FIRST)).hasSize(9);
+          assertThat(world.left(SECOND)).isEmpty();
 
           world.at(1, second.subscriber::close);
           world.send(9);

@@ -72,7 +72,7 @@ record AppJar(
         attribute(manifest.get(), MAIN_CLASS, "the class that implements " + App.class.getName());
     if (main.endsWith(".py")) {
       String name = attribute(manifest.get(), PythonJar.NAME, "the name of the app");
-      if (!name.matches("(?!(rest|requests)$)[a-z][a-z0-9_-]{0,39}")) {
+      if (!name.matches("(?!(cli|web|rest|requests)$)[a-z][a-z0-9_-]{0,39}")) {
         throw new BadAppException(
             "an app cannot have the name "
                 + name

@@ -256,12 +256,14 @@ final class AppReconciler implements AutoCloseable {
   /**
    * Removes the rules of a stopped app of a user, as Ctrl-C does, and of a built-in one that
    * forwards. Those would go out of date, and keep the packets from the app that takes over.
-   * Another replica may stop a moment later, so this is checked a few times.
+   * Another replica may stop a moment later, so this is checked a few times. An app that the
+   * cluster has stopped for misbehaving keeps its rules, like one that has crashed.
    */
   private void removeRulesIfStopped(String name, DesiredApp desired) {
     if (desired.run()) {
       cleanChecks.setCount(name, 0);
     } else if ((BuiltInApps.isForwarder(name) || !desired.isBuiltIn())
+        && desired.reason().isEmpty()
         && cleanChecks.count(name) < CLEAN_CHECKS) {
       List<NetworkCommand> removals = removalOfRules(view, name);
       removals.forEach(network::submit);

@@ -39,7 +39,7 @@ public final class AppCommands {
   @Command(
       description = {
         "Lists the apps and their status on each replica.",
-        "A packet goes to the running apps in their ORDER, until one handles it. LATE"
+        "If several apps would forward a packet, the first in the ORDER wins. LATE"
             + " counts the calls of an app that took longer than 100 ms. If an app has thrown"
             + " exceptions, the last one is shown below the table."
       },
@@ -96,7 +96,10 @@ public final class AppCommands {
   }
 
   @Command(
-      description = "Stops an app on all replicas, and leaves it installed.",
+      description = {
+        "Stops an app on all replicas, and leaves it installed.",
+        "An app of yours loses its rules and intents. A built-in policy keeps its rules."
+      },
       footer = "  vantage app stop acl --clear")
   static void stop(
       @Mixin AppChange change,
@@ -112,11 +115,11 @@ public final class AppCommands {
     BooleanSupplier hasRules =
         () -> !flows.listFlows(Optional.empty(), owned, Optional.empty(), false, false).isEmpty();
     // An app in another process, such as a Ryu app, is no longer listed when it has ended.
-    Optional<String> version =
+    Optional<AppApi.AppResponse> listed =
         change.of(AppApi.class).listApps().stream()
             .filter(each -> each.name().equals(app))
-            .map(AppApi.AppResponse::version)
             .findAny();
+    Optional<String> version = listed.map(AppApi.AppResponse::version);
     if (version.equals(Optional.of("remote"))) {
       change.print(
           change.apps().setStateOfApp(app, new AppApi.AppStateRequest(RunState.STOPPED)),
@@ -143,7 +146,7 @@ public final class AppCommands {
               meter ->
                   meters.removeMeter(meter.dpid(), meter.id(), Optional.empty(), Optional.of(app)));
       change.awaitConvergence();
-    } else if (version.equals(Optional.of("python"))) {
+    } else if (listed.filter(each -> !each.builtIn()).isPresent()) {
       change.awaitConvergence();
     } else if (!change.json && !BuiltInApps.isForwarder(app) && hasRules.getAsBoolean()) {
       change.out().println("its flow rules remain on the switches. --clear deletes them");

@@ -297,7 +297,12 @@ class BackupCommandsTest {
       assertThat(other.network.view().configuration()).doesNotContainKey(TestApi.HIDDEN_KEY);
       assertThat(other.get("/api/v1/apps/mine/maps/m/entries?key=k5").path("total").asInt())
           .isOne();
-      assertThat(Maps.difference(state(api).entries(), state(other).entries()).entriesInCommon())
+      assertThat(
+              Maps.difference(state(api).entries(), state(other).entries())
+                  .entriesInCommon()
+                  .keySet())
+          .as("apart from the known links, which each cluster records by itself")
+          .filteredOn(key -> !key.app().equals("core"))
           .hasSize(10);
       await()
           .untilAsserted(
