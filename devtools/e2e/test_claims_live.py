@@ -77,7 +77,7 @@ def test_should_hide_secret_settings_from_viewers(tmp_path: Path) -> None:
     script.write_text('import vantage_sdn\nvantage_sdn.App(settings={"server": "a", "shared_secret": "none"}).run()\n')
     command("app", "install", str(script))
     last_run = "apps/radius/maps/vantage-run/entries"
-    eventually(lambda: vantage(last_run)["total"] == 1, "the first run")
+    eventually(lambda: vantage(last_run)["total"] == 2, "the first run")
     first_run = vantage(last_run)
 
     command("app", "settings", "radius", "server=example", "shared_secret=sesame")

@@ -4,6 +4,7 @@ Its network is `ring,3` with the apps `forwarding` and `intents`, and all hosts 
 """
 
 import asyncio
+import concurrent.futures
 import threading
 
 import pytest
@@ -126,6 +127,74 @@ def rules_follow_the_settings(net):
     net.request("PUT", "apps/guard/settings", {})
 
 
+def new_settings_keep_the_rules_from_run_time(net):
+    app = App("guard", settings={"port": 80})
+    app.route("PUT", "blocked")(lambda request: app.add_flow(1, "udp,udp_dst=7", "drop"))
+
+    @app.on_switch
+    async def block(switch):
+        if switch.id == 1:
+            await app.aio.add_flow(1, f"udp,udp_dst={app.settings['port']}", "drop")
+            app.add_flow(1, f"udp,udp_dst={app.settings['port'] + 10}", "drop", ephemeral=True)
+
+    def await_ports(*ports):
+        net.until(lambda: sorted(rule["match"]["udp_dst"] for rule in rules_of(net, "guard")) == list(ports))
+
+    net.start(app)
+    net.request("PUT", "apps/guard/api/blocked")
+    app.add_flow(1, "udp,udp_dst=8", "drop", ephemeral=True)
+    await_ports(7, 8, 80, 90)
+    net.request("POST", "apps/guard/settings", {"port": 81})
+    await_ports(7, 8, 81, 91)
+    net.request("PUT", "apps/guard/settings", {})
+
+
+def a_standby_learns_that_it_takes_over_before_any_event(net):
+    first, standby, calls = App("guard"), App("guard", standby=True), []
+    standby.on_switch(lambda switch: calls.append("switch"))
+
+    @standby.on_start
+    async def load():
+        calls.append(await standby.aio.map("state").get("value"))
+
+    stop = net.start(first)
+    net.start(standby)
+    first.map("state")["value"] = "new"
+    stop()
+    net.until(lambda: calls == ["new", "switch", "switch", "switch"])
+
+
+def a_slow_route_does_not_hold_up_packets(net):
+    app, entered, may_return = App("guard"), threading.Event(), threading.Event()
+    app.route("GET", "slow")(lambda request: (entered.set(), may_return.wait(60)))
+    app.on_packet_in("udp,udp_dst=81")(lambda packet: (packet.drop(), may_return.set()))
+    net.start(app)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        answer = pool.submit(net.request, "GET", "apps/guard/api/slow")
+        net.until(entered.is_set)
+        assert is_blocked(net, 81)
+        assert answer.result() == [None, True]
+
+
+def a_handler_that_fails_closed_drops_what_it_does_not_answer(net):
+    app, hung = App("guard", deadline=0.5), threading.Event()
+
+    @app.on_packet_in("udp", fail_closed=True)
+    async def guard(packet):
+        if packet.udp_dst == 81:
+            hung.set()
+            await asyncio.Event().wait()
+        elif packet.udp_dst == 82:
+            raise KeyError("a mistake")
+
+    stop = net.start(app)
+    app._on_failure = lambda error: None  # The kit would let the test fail.
+    assert open_ports(net, 80) and is_blocked(net, 82)
+    assert not net.reaches("h1", "h3", "udp/81", timeout=1.5) and hung.is_set()
+    stop()
+    net.until(lambda: not is_blocked(net, 81))
+
+
 def an_app_serves_its_map_by_rest(net):
     app = App("notes")
     notes = app.map("notes")
@@ -170,6 +239,10 @@ ALL = [
     a_standby_inherits_all_rules,
     a_new_run_keeps_the_common_rules_and_removes_the_others,
     rules_follow_the_settings,
+    new_settings_keep_the_rules_from_run_time,
+    a_standby_learns_that_it_takes_over_before_any_event,
+    a_slow_route_does_not_hold_up_packets,
+    a_handler_that_fails_closed_drops_what_it_does_not_answer,
     an_app_serves_its_map_by_rest,
     an_intent_is_installed,
     a_small_load_is_not_zero,

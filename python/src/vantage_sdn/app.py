@@ -5,8 +5,10 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import contextlib
+import contextvars
 import dataclasses
 import functools
+import inspect
 import itertools
 import json
 import logging
@@ -22,7 +24,7 @@ from .aio import AsyncClient
 from .client import Client
 from .connection import Connection
 from .handlers import Handlers
-from .leftovers import Leftovers, paths_of
+from .leftovers import Leftovers, Run, paths_of
 from .model import Actions, Flow, Frame, Host, Json, Refusal, RemovedFlow, Switch, switch_json
 from .packet import Packet, packet_out
 from .rest import Unavailable, VantageError, backoff, log
@@ -32,6 +34,10 @@ from .websocket import Refused
 _DISCOVERY_SECONDS = 5.0
 _LOG_INTERVAL_SECONDS = 10.0
 _START_SECONDS = 30.0
+_SAVE_SECONDS = 1.0
+
+_derives = contextvars.ContextVar("derives", default=False)
+"""Whether the running code was called by a handler that is called again after a change of settings."""
 
 
 class App(Client, Handlers):
@@ -39,7 +45,7 @@ class App(Client, Handlers):
 
     Handlers run on one thread, one at a time. An `async def` handler lets others run while it awaits, and should
     make its requests with `aio`. An exception in a handler is logged, and the app continues. If its replica fails,
-    the app reconnects to another one.
+    the app reconnects to another one. Only the functions of `route` get other threads.
 
     Args:
         name: lower-case letters, digits, `-` and `_`. An app ends when another one with its name starts.
@@ -72,7 +78,10 @@ class App(Client, Handlers):
         Handlers.__init__(self)
         self._replicas.is_tested = not url
         self.settings: Json = json.loads(json.dumps(dict(settings or {})))
-        """The values from `vantage app settings`. After a change, the handlers are called again as at the start."""
+        """The values from `vantage app settings`.
+
+        After a change, the handlers for switches, ports, links and hosts are called again, and replace their rules.
+        """
         self.aio = AsyncClient(self)
         """The same requests as coroutines, for `async def` handlers."""
         self._options: Json = {
@@ -122,7 +131,7 @@ class App(Client, Handlers):
             self._changes_before_start.append(functools.partial(self._store, method, path, item, **query))
         response = super()._store(method, path, item, **query)
         if self._leftovers:
-            self._leftovers.keep(path, response.get("keys", []))
+            self._leftovers.keep(path, response.get("keys", []), _derives.get())
         return response
 
     def _remove(self, path: str, body: Json | None = None) -> None:
@@ -143,6 +152,8 @@ class App(Client, Handlers):
     def _send(self, message: Json) -> None:
         if connection := self._connection:
             connection.socket.send(message)
+            if self._leftovers and self.settings and message["type"] in ("add-flow", "remove-flow"):
+                self._leftovers.note_ephemeral(message, _derives.get())
         elif self._ready.is_set():
             raise Unavailable(f"app {self.name} is reconnecting")
         else:
@@ -208,12 +219,13 @@ class App(Client, Handlers):
     async def serve(self) -> None:
         """Runs the app in the current event loop until it is cancelled. Raises `VantageError` if it is refused."""
         self._require_stopped()
+        self._loop = asyncio.get_running_loop()
         self._topology = {kind: Topology(kind, functools.partial(self._notify, kind)) for kind in KINDS}
         try:
             await self._reconnect_forever()
         finally:
             self._pause()
-            self._topology = {}
+            self._topology, self._loop = {}, None
 
     def _pause(self) -> None:
         for task in self._tasks:
@@ -264,8 +276,11 @@ class App(Client, Handlers):
         self._replicas.prefer(connection.url)
         self._connection = connection
         is_first = not self._ready.is_set()
-        if self._adopt(connection.settings) or is_first:
-            self._replace_rules(is_takeover=is_first and self._options["standby"])
+        has_new_settings = self._adopt(connection.settings)
+        if is_first:
+            await self._take_over()
+        elif has_new_settings:
+            self._apply_settings()
         else:
             self._read_topology(again=may_be_new)
             self._send({"type": "ready"})
@@ -273,6 +288,8 @@ class App(Client, Handlers):
         if is_first:
             for seconds, task in self._timers:
                 self._spawn(self._repeat(seconds, task))
+            if self.settings and self._leftovers:
+                self._spawn(self._repeat(_SAVE_SECONDS, self._save_derived))
             if self._filters and all(each.get("match") == "" for each in self._filters):
                 self._spawn(self._warn_about_forwarding())
         log.info("ready: app %s runs at replica %s, %s", self.name, connection.replica, connection.url)
@@ -300,20 +317,48 @@ class App(Client, Handlers):
         self.settings.update({key: stored.get(key, default) for key, default in self._options["settings"].items()})
         return self.settings != before
 
-    def _run_id(self) -> str:
-        """Identifies the code and the settings, if a standby can differ from the copy that it follows."""
-        return ""
+    def _current_run(self) -> Run:
+        return Run()
 
-    def _replace_rules(self, is_takeover: bool = False) -> None:
-        """Calls the handlers for everything that exists, and then removes the rules that they have not added again."""
+    async def _take_over(self) -> None:
+        """Calls all handlers for the start, and then removes the earlier rules that they have not added again."""
         failures = self._failures
         if not self._keep_flows:
-            self._leftovers = Leftovers(self, self._run_id(), is_takeover)
-            self._clear_ephemeral()
+            self._leftovers = Leftovers(self, self._current_run(), is_takeover=self._options["standby"])
+        await self._call_start_handlers()
+        if self._leftovers:
+            self._leftovers.begin()
             for change in self._changes_before_start:
                 self._call(change)
         self._read_topology(again=True)
         self._remove_leftovers(failures)
+
+    async def _call_start_handlers(self) -> None:
+        if not self._keep_flows:
+            self._clear_ephemeral()
+        for handler in self._handlers["start"]:
+            try:
+                if inspect.isawaitable(result := handler()):
+                    await result
+            except Unavailable:
+                raise  # The app reconnects, and tries again.
+            except Exception as error:
+                log.error("on_start has failed, so the app ends", exc_info=error)
+                raise Refused(f"on_start has failed: {type(error).__name__}: {error}") from error
+
+    def _apply_settings(self) -> None:
+        """Calls the handlers for the topology again, and then removes those of their rules that are left over."""
+        failures = self._failures
+        if self._leftovers:
+            self._leftovers.add_derived(self._current_run())
+            self._leftovers.begin()
+        self._read_topology(again=True)
+        self._remove_leftovers(failures)
+
+    def _save_derived(self) -> None:
+        with contextlib.suppress(Unavailable):  # The next call tries again.
+            assert self._leftovers
+            self._leftovers.save()
 
     def _remove_leftovers(self, failures_before: int) -> None:
         """A disconnected switch keeps its leftovers, because the handlers have not seen it."""
@@ -322,13 +367,13 @@ class App(Client, Handlers):
                 lambda task: None if task.cancelled() else self._remove_leftovers(failures_before)
             )
             return
-        if self._leftovers:
+        if self._leftovers and not self._leftovers.are_held:
             if self._failures == failures_before:
                 connected = [each["id"] for each in self._topology["switch"].items() if each["connected"]]
                 self._call(self._leftovers.remove, connected)
             elif self._leftovers.are_left():
                 log.warning("the rules of the earlier run stay, because a handler has failed")
-                self._leftovers = None
+                self._leftovers.are_held = True
         if self._connection:
             self._send({"type": "ready"})
 
@@ -371,10 +416,14 @@ class App(Client, Handlers):
             path = f"hosts/{item.mac}" if isinstance(item, Host) else f"switches/{switch_json(item)}"
             with contextlib.suppress(VantageError):
                 item = dataclasses.replace(item, name=self.request("GET", path).get("name"))
-        for handler in self._handlers[kind]:
-            if rest := self._call(handler, item):
-                self._event_tasks.add(task := self._spawn(rest))
-                task.add_done_callback(self._event_tasks.discard)
+        before = _derives.set(kind in KINDS and bool(self.settings))
+        try:
+            for handler in self._handlers[kind]:
+                if rest := self._call(handler, item):
+                    self._event_tasks.add(task := self._spawn(rest))
+                    task.add_done_callback(self._event_tasks.discard)
+        finally:
+            _derives.reset(before)
 
     def _receive(self, message: Json) -> None:
         kind = message["type"]
@@ -396,7 +445,7 @@ class App(Client, Handlers):
         elif kind == "request":
             self._spawn(self._answer(message))
         elif kind == "settings" and self._adopt(message["settings"]):
-            self._call(self._replace_rules)
+            self._call(self._apply_settings)
         elif kind == "settings":
             self._send({"type": "ready"})
 
@@ -415,7 +464,9 @@ class App(Client, Handlers):
             if packet.settled:
                 return
             if rest := self._call(self._packet_handlers[position], packet):
-                self._spawn(rest).add_done_callback(lambda done: self._offer(packet, positions))
+                self._spawn(rest).add_done_callback(
+                    lambda done: None if done.cancelled() else self._offer(packet, positions)
+                )
                 return
         if not packet.settled:
             packet.pass_on()

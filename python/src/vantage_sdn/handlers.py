@@ -5,6 +5,7 @@ from __future__ import annotations
 import abc
 import asyncio
 import collections
+import functools
 import inspect
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, TypeVar, overload
@@ -27,6 +28,26 @@ Task = TypeVar("Task", bound=Callable[[], Any])
 _EXIT_EXCEPTIONS = (KeyboardInterrupt, SystemExit, GeneratorExit, asyncio.CancelledError)
 
 
+def _dropping_on_error(handler: Callable[[Packet], Any]) -> Callable[[Packet], Any]:
+    async def finish(packet: Packet, rest: Awaitable[Any]) -> None:
+        try:
+            await rest
+        except BaseException:
+            packet.drop()
+            raise
+
+    @functools.wraps(handler)
+    def call(packet: Packet) -> Any:
+        try:
+            result = handler(packet)
+        except BaseException:
+            packet.drop()
+            raise
+        return finish(packet, result) if inspect.isawaitable(result) else None
+
+    return call
+
+
 class Handlers(abc.ABC):
     """The decorators of an `App`."""
 
@@ -37,19 +58,25 @@ class Handlers(abc.ABC):
         self._timers: list[tuple[float, Callable[[], Any]]] = []
         self._tasks: set[asyncio.Future[Any]] = set()
         self._routes = Routes()
+        self._loop: asyncio.AbstractEventLoop | None = None
 
     @overload
     def on_packet_in(self, handler: OnPacket, /) -> OnPacket: ...
 
     @overload
-    def on_packet_in(self, match: Match = "", *, switches: Iterable[int] = ()) -> Callable[[OnPacket], OnPacket]: ...
+    def on_packet_in(
+        self, match: Match = "", *, switches: Iterable[int] = (), fail_closed: bool = False
+    ) -> Callable[[OnPacket], OnPacket]: ...
 
-    def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = ()) -> Any:
+    def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = (), fail_closed: bool = False) -> Any:
         """Calls a function with each `Packet` that it asks for.
 
         `@app.on_packet_in("icmp", switches=[1])` gets such packets although the built-in apps have rules for them,
         once, where they enter the network. A packet that no handler claims continues on its way. Without a match, the
         function gets only the packets that no rule forwards, which are very few while the app `forwarding` runs.
+
+        With `fail_closed=True`, a packet is dropped if the function raises an exception or misses the app's `deadline`,
+        and while the app has crashed. That suits a firewall. It ends when you stop the app.
 
         Handlers are tried in order until one claims the packet.
         LLDP frames of hosts reach only a handler whose match has `eth_type=0x88cc`.
@@ -58,8 +85,10 @@ class Handlers(abc.ABC):
         def register(handler: OnPacket) -> OnPacket:
             self._require_stopped()
             condition = "" if match is handler else match_json(match)
-            self._filters.append({"match": condition, "switches": [switch_json(each) for each in switches]})
-            self._packet_handlers.append(handler)
+            dpids = [switch_json(each) for each in switches]
+            self._filters.append({"match": condition, "switches": dpids, "failClosed": fail_closed})
+            call: Callable[[Packet], Any] = handler
+            self._packet_handlers.append(_dropping_on_error(call) if fail_closed else call)
             return handler
 
         return register(match) if callable(match) else register
@@ -91,6 +120,14 @@ class Handlers(abc.ABC):
         """Calls a function with each `Refusal` of this app's requests by a switch. By default, they are logged."""
         return self._on("refused", handler)
 
+    def on_start(self, handler: Task) -> Task:
+        """Calls a function whenever this copy begins to work: at its start, and each time it takes over as a standby.
+
+        No other handler runs before it has returned, so this is the place to read a `map` into variables. An exception
+        ends the app, because its state would be incomplete.
+        """
+        return self._on("start", handler)
+
     def on_stop(self, handler: Task) -> Task:
         """Calls a function when the app is stopped, before its rules are removed."""
         return self._on("stop", handler)
@@ -100,6 +137,9 @@ class Handlers(abc.ABC):
 
         The function gets a `Request`, and its result is sent as JSON. To choose the status, it returns a `Response`. A
         `ValueError` becomes 400, and a `KeyError` 404. GET needs a viewer's token, and all other methods an operator's.
+
+        So that a slow operation does not hold up packets, an ordinary function runs on a thread of its own, beside the
+        other handlers. An `async def` function shares their thread, so it needs no locks, but must not block.
         """
 
         def register(handler: OnRequest) -> OnRequest:
@@ -116,8 +156,9 @@ class Handlers(abc.ABC):
             if rest := self._call(task):
                 await rest
 
-        asyncio.get_running_loop()  # raises outside of a handler
-        self._spawn(later())
+        if not self._loop:
+            raise RuntimeError("after needs a running app. Call it in a handler, such as on_start")
+        self._loop.call_soon_threadsafe(lambda: self._spawn(later()))
 
     def every(self, seconds: float) -> Callable[[Task], Task]:
         """Calls a function at this interval, or as soon as its last call has returned."""

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
+import concurrent.futures
 import dataclasses
 import inspect
 import json
 import re
+import threading
 from collections.abc import Callable
 from typing import Any
 from urllib.parse import unquote
@@ -14,6 +17,7 @@ from .model import Json
 
 _METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
 _MAX_RESPONSE_BYTES = 400_000
+_MAX_THREADS = 32
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,6 +52,7 @@ class Routes:
 
     def __init__(self) -> None:
         self._handlers: dict[str, Callable[[Request], Any]] = {}
+        self._free_threads = threading.Semaphore(_MAX_THREADS)
 
     def add(self, method: str, path: str, handler: Callable[[Request], Any]) -> None:
         if method.upper() not in _METHODS:
@@ -57,7 +62,10 @@ class Routes:
     async def answer(self, request: Json) -> tuple[int, str]:
         """Returns the status and the body. An unexpected exception of the handler is passed on."""
         try:
-            result = self._call(request)
+            handler, argument = self._find(request)
+            result = (
+                handler(argument) if inspect.iscoroutinefunction(handler) else await self._on_thread(handler, argument)
+            )
             result = await result if inspect.isawaitable(result) else result
         except LookupError as error:
             return 404, f"not found: {error}"
@@ -71,10 +79,28 @@ class Routes:
             raise OverflowError(f"a response may have {_MAX_RESPONSE_BYTES} bytes, but this one has {len(body)}")
         return response.status, body
 
-    def _call(self, request: Json) -> Any:
+    async def _on_thread(self, handler: Callable[[Request], Any], request: Request) -> Any:
+        """Uses no thread pool, because Python would wait for a hung function when the app ends."""
+        if not self._free_threads.acquire(blocking=False):
+            return Response(503, f"{_MAX_THREADS} operations of the app have not returned yet. Try again later")
+        result: concurrent.futures.Future[Any] = concurrent.futures.Future()
+        result.set_running_or_notify_cancel()
+
+        def run() -> None:
+            try:
+                result.set_result(handler(request))
+            except BaseException as error:
+                result.set_exception(error)
+            finally:
+                self._free_threads.release()
+
+        threading.Thread(target=run, name="route", daemon=True).start()
+        return await asyncio.wrap_future(result)
+
+    def _find(self, request: Json) -> tuple[Callable[[Request], Any], Request]:
         wanted = f"{request['method']} {request['path'].strip('/')}"
         for operation, handler in self._handlers.items():
             if found := re.fullmatch(re.sub(r"\\{(\w+)\\}", r"(?P<\1>[^/]+)", re.escape(operation)), wanted):
                 in_path = {name: unquote(value) for name, value in found.groupdict().items()}
-                return handler(Request({**request["parameters"], **in_path}, request["body"]))
+                return handler, Request({**request["parameters"], **in_path}, request["body"])
         raise LookupError(f"{wanted}. The app serves {list(self._handlers)}")

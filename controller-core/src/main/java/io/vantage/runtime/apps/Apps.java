@@ -23,6 +23,7 @@ import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.AppResponse;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.InternalApp;
+import io.vantage.path.Paths;
 import io.vantage.runtime.delivery.MasteredSwitches;
 import io.vantage.runtime.delivery.PacketRouter;
 import io.vantage.runtime.delivery.SwitchHandle;
@@ -91,7 +92,7 @@ public final class Apps implements AutoCloseable {
   private final TimeSource time;
   private final Function<AppRuntime, RuntimeContext> contextFactory;
   private Map<AppRuntime, Allocation> allocations = Map.of();
-  private boolean closed;
+  private volatile boolean closed;
   private volatile List<AppRuntime> running = List.of();
   private volatile BiConsumer<String, String> suspensionListener = (app, reason) -> {};
 
@@ -159,42 +160,61 @@ public final class Apps implements AutoCloseable {
    *
    * @throws AppFailedException if it does not start. The apps that were running then continue
    */
-  public synchronized void start(App app, Isolation isolation) {
+  public void start(App app, Isolation isolation) {
     AppRuntime next = new AppRuntime(app, isolation, this, time, contextFactory);
+    Optional<AppRuntime> before;
     try {
-      if (closed) {
-        throw new AppFailedException(next.name, "cannot start because the replica is stopping");
-      }
-      next.start();
+      requireOpen(next);
+      next.start(); // This may take long, so it must not hold the lock.
+      before = put(next);
     } catch (RuntimeException | LinkageError e) {
       next.close();
       throw e instanceof AppFailedException known
           ? known
           : new AppFailedException(next.name, "failed to start: " + e, e);
     }
+    before.ifPresent(AppRuntime::close);
+    composer.update();
+  }
+
+  private void requireOpen(AppRuntime next) {
+    if (closed) {
+      throw new AppFailedException(next.name, "cannot start because the replica is stopping");
+    }
+  }
+
+  /** Returns the app that is replaced. */
+  private synchronized Optional<AppRuntime> put(AppRuntime next) {
+    requireOpen(next);
     List<AppRuntime> all = new ArrayList<>(running);
     Optional<AppRuntime> before = runtime(next.name);
     before.ifPresentOrElse(old -> all.set(all.indexOf(old), next), () -> all.add(next));
     all.sort(ORDER);
     running = List.copyOf(all);
-    before.ifPresent(AppRuntime::close);
-    composer.update();
+    return before;
   }
 
   /** Stops an app if it is running. */
-  public synchronized void stop(String name) {
-    runtime(name)
-        .ifPresent(
-            app -> {
-              app.close();
-              running = running.stream().filter(each -> each != app).toList();
-              composer.update();
-            });
+  public void stop(String name) {
+    runtime(name).ifPresent(this::stop);
   }
 
   /** Stops an app, unless it has already been replaced by another one with the same name. */
-  public synchronized void stop(App app) {
-    runtime(app.name()).filter(each -> each.runs(app)).ifPresent(each -> stop(each.name));
+  public void stop(App app) {
+    running.stream().filter(each -> each.runs(app)).findAny().ifPresent(this::stop);
+  }
+
+  private void stop(AppRuntime app) {
+    app.close();
+    synchronized (this) {
+      running = running.stream().filter(each -> each != app).toList();
+    }
+    composer.update();
+  }
+
+  /** Returns the object of a running app. */
+  public Optional<App> instanceOf(String name) {
+    return runtime(name).flatMap(AppRuntime::instance);
   }
 
   /**
@@ -374,6 +394,14 @@ public final class Apps implements AutoCloseable {
 
   private Optional<AppRuntime> runtime(String name) {
     return running.stream().filter(app -> app.name.equals(name)).findFirst();
+  }
+
+  Paths paths() {
+    return hidden.context.paths();
+  }
+
+  boolean hasCaughtUp() {
+    return hidden.context.hasCaughtUp();
   }
 
   public boolean runs(String name) {

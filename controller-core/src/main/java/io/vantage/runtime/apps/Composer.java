@@ -61,6 +61,7 @@ public final class Composer implements InternalApp {
   private static final Duration CONFLICT_DELAY = Duration.ofMillis(500);
 
   public final Conflicts conflicts;
+  public final FailClosed failClosed;
   final PacketRequests requests;
   private final Network network;
   private final MasteredSwitches switches;
@@ -84,7 +85,8 @@ public final class Composer implements InternalApp {
     this.switches = switches;
     this.runningApps = runningApps;
     this.conflicts = new Conflicts(network);
-    this.requests = new PacketRequests(isForwarded, this::update);
+    this.requests = new PacketRequests(network, isForwarded, this::update);
+    this.failClosed = requests.failClosed;
   }
 
   @Override
@@ -101,6 +103,7 @@ public final class Composer implements InternalApp {
                 context,
                 reconciler,
                 new CoalescingTask(context, CONFLICT_DELAY, this::checkConflicts)));
+    failClosed.follow(network.view(), this::update);
     reconciler.dependsOn(Input.events(this::follow));
     reconciler.setPlanner(outdated -> sw -> rulesOf(sw, context));
   }

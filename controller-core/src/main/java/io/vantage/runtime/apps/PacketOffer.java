@@ -1,5 +1,7 @@
 package io.vantage.runtime.apps;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.AppStage;
@@ -15,6 +17,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.ActionText;
+import io.vantage.network.AppTables;
 import io.vantage.network.Composition;
 import io.vantage.network.Composition.Flag;
 import io.vantage.northbound.PacketKind;
@@ -22,8 +25,12 @@ import io.vantage.runtime.delivery.SwitchHandle;
 import io.vantage.southbound.Cookies;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +39,9 @@ import java.util.stream.Stream;
  * <p>Each app of a user that wants the packet gets a {@link Turn}, whatever the others have
  * decided. If any of them drops the packet, it is dropped. Otherwise, the first that forwards it
  * wins. The built-in apps get only what is still undecided, until one of them has handled it.
+ *
+ * <p>A packet is also dropped if an app that {@linkplain FailClosed fails closed} has not answered
+ * for it, whether that app is too slow or does not run at all.
  *
  * <p>One thread at a time uses an instance.
  */
@@ -45,6 +55,9 @@ final class PacketOffer {
 
   /** The {@linkplain AppStage#bit bits} of the apps that have dropped or forwarded the packet. */
   private long claimants;
+
+  /** The apps that fail closed, and have yet to answer. */
+  private final Set<String> awaited;
 
   /** The place from which the switch has sent the packet. */
   private enum Source {
@@ -66,11 +79,31 @@ final class PacketOffer {
               ? Source.OWN_TABLE
               : Source.ELSEWHERE;
     }
+    awaited = appsThatFailClosed();
+    // A replica that has just started does not know yet which apps fail closed.
+    isDropped = isRequested() && !apps.hasCaughtUp();
+  }
+
+  private Set<String> appsThatFailClosed() {
+    ListMultimap<String, PacketFilter> filters = apps.composer.failClosed.byApp();
+    if (filters.isEmpty()
+        || List.of(PacketKind.COPY, PacketKind.UNCHECKED).contains(PacketKind.of(packet))) {
+      return Set.of();
+    }
+    PacketFields fields = new PacketFields(packet);
+    return filters.entries().stream()
+        .filter(each -> each.getValue().takes(packet.dpid(), fields))
+        .map(Map.Entry::getKey)
+        .filter(app -> isForApp(AppTables.of(apps.network.view(), app)))
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /** Offers the packet to some apps. Must be called on the event loop of the switch. */
   void offerTo(List<AppRuntime> remaining) {
     for (AppRuntime app : remaining) {
+      if (app.isBuiltIn() && !awaited.isEmpty()) {
+        isDropped |= !Lists.transform(apps.after(app), later -> later.name).containsAll(awaited);
+      }
       if (!isDue(app)) {
         continue;
       } else if (!app.isBuiltIn()) {
@@ -95,10 +128,15 @@ final class PacketOffer {
                   && !isRequested()
                   && sender(packet.table()).filter(Composition::asks).isPresent()));
     }
+    return isForApp(app.table.number());
+  }
+
+  /** Returns whether the packet is meant for the handlers of the user's app with this table. */
+  private boolean isForApp(Optional<Integer> table) {
     return switch (source) {
-      case BEFORE_APPS -> hasBit(Composition.ASKED, app);
-      case OWN_TABLE -> app.table.number().equals(Optional.of(packet.table()));
-      case ELSEWHERE -> !hasBit(Composition.ASKED, app) && !isInTransit(app);
+      case BEFORE_APPS -> hasBit(Composition.ASKED, table);
+      case OWN_TABLE -> table.equals(Optional.of(packet.table()));
+      case ELSEWHERE -> !hasBit(Composition.ASKED, table) && !isInTransit();
     };
   }
 
@@ -114,13 +152,13 @@ final class PacketOffer {
    * Returns whether a built-in app is already forwarding the packet, and only lacks a rule for it.
    * The apps of users have had their turn where the packet entered the network.
    */
-  private boolean isInTransit(AppRuntime app) {
+  private boolean isInTransit() {
     return (value(Field.METADATA) & TableLayout.RESUMED_BIT) != 0
         || ((packet.reason() == PacketIn.NO_MATCH
                 || packet.table() == Stage.DESTINATIONS.ordinal()
                 || packet.table() == Stage.FLOOD.ordinal())
             && apps.runs(Stage.DESTINATIONS.owner())
-            && !app.context.paths().isEntry(packet.receivedAt()));
+            && !apps.paths().isEntry(packet.receivedAt()));
   }
 
   private long value(Field field) {
@@ -129,12 +167,12 @@ final class PacketOffer {
         : packet.context().get(field).map(MatchField::value).orElse(0L);
   }
 
-  private boolean hasBit(Field register, AppRuntime app) {
-    return value(register) != 0 && (value(register) & bitOf(app)) != 0;
+  private boolean hasBit(Field register, Optional<Integer> table) {
+    return value(register) != 0 && (value(register) & bitOf(table)) != 0;
   }
 
-  private static long bitOf(AppRuntime app) {
-    return app.table.number().map(AppStage::bit).orElse(0L);
+  private static long bitOf(Optional<Integer> table) {
+    return table.map(AppStage::bit).orElse(0L);
   }
 
   /** Returns the stored rule of an app's table that sends the packet to the controller. */
@@ -167,7 +205,7 @@ final class PacketOffer {
     }
     int table = source == Source.BEFORE_APPS ? app.table.number().orElseThrow() : packet.table();
     long cookie =
-        source == Source.BEFORE_APPS && hasBit(Composition.VISITED, app)
+        source == Source.BEFORE_APPS && hasBit(Composition.VISITED, app.table.number())
             ? sender(table).map(FlowRule::cookie).orElse(PacketIn.NO_COOKIE)
             : packet.cookie();
     return new PacketIn(
@@ -192,6 +230,13 @@ final class PacketOffer {
   /** Returns whether the packet goes on even if no further app handles it. */
   boolean continuesAnyway() {
     return isRequested() || winner.isPresent();
+  }
+
+  /** Notes that an app has answered in time. */
+  void answered(AppRuntime app) {
+    if (!awaited.isEmpty()) {
+      awaited.remove(app.name);
+    }
   }
 
   /** Records what an app has decided, and goes on. May be called on any thread. */
@@ -223,7 +268,7 @@ final class PacketOffer {
   }
 
   private void record(Turn turn) {
-    claimants |= source == Source.BEFORE_APPS ? bitOf(turn.app) : 0;
+    claimants |= source == Source.BEFORE_APPS ? bitOf(turn.app.table.number()) : 0;
     if (turn.actions().isEmpty()) {
       isDropped = true;
     } else if (winner.isEmpty()) {
@@ -244,6 +289,7 @@ final class PacketOffer {
   }
 
   private void finish() {
+    isDropped |= !awaited.isEmpty();
     if (source == Source.BEFORE_APPS) {
       resumeBeforeApps();
     } else if (isDropped) {

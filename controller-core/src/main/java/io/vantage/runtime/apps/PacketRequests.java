@@ -12,12 +12,14 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.Composition;
+import io.vantage.network.Network;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.path.Paths;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +39,16 @@ final class PacketRequests {
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private final Predicate<Stage> isForwarded;
   private final Runnable onChange;
+  private final Network network;
+  final FailClosed failClosed = new FailClosed();
 
+  /**
+   * A request.
+   *
+   * @param table is empty for a built-in app
+   */
   private record Request(
-      AppRuntime app, Stage stage, Match match, Predicate<DatapathId> switches) {}
+      Optional<OwnTable> table, Stage stage, Match match, Predicate<DatapathId> switches) {}
 
   /**
    * Creates the registry.
@@ -47,14 +56,16 @@ final class PacketRequests {
    * @param isForwarded whether a built-in app forwards the packets of a stage. Otherwise the
    *     packets reach the controller anyway
    */
-  PacketRequests(Predicate<Stage> isForwarded, Runnable onChange) {
+  PacketRequests(Network network, Predicate<Stage> isForwarded, Runnable onChange) {
+    this.network = network;
     this.isForwarded = isForwarded;
     this.onChange = onChange;
   }
 
   NetworkView.Subscription add(
       AppRuntime app, Stage stage, Match match, Predicate<DatapathId> switches) {
-    Request request = new Request(app, stage, match, switches);
+    Request request =
+        new Request(Optional.of(app.table).filter(any -> !app.isBuiltIn()), stage, match, switches);
     requests.add(request);
     onChange.run();
     return () -> {
@@ -65,16 +76,37 @@ final class PacketRequests {
 
   /** Completes when all apps with requests have their tables, or have failed to get one. */
   CompletableFuture<?> whenAllHaveTables() {
-    return Async.allOf(requests.stream().map(request -> request.app.table.whenClaimed()).toList());
+    return Async.allOf(
+        requests.stream()
+            .flatMap(request -> request.table.stream())
+            .map(OwnTable::whenClaimed)
+            .toList());
   }
 
   boolean isEmpty() {
-    return requests.isEmpty();
+    return requests.isEmpty() && failClosed.byApp().isEmpty();
+  }
+
+  /** A filter that fails closed captures its packets even while its app does not run. */
+  private List<Request> all() {
+    List<Request> all = new ArrayList<>(requests);
+    failClosed
+        .byApp()
+        .forEach(
+            (app, filter) -> {
+              Optional<OwnTable> table = Optional.of(new OwnTable(network, app, any -> true));
+              all.add(
+                  filter.match().equals(Match.ANY)
+                      ? new Request(
+                          table, Stage.FLOOD, Match.of(MatchField.UNICAST), filter::appliesTo)
+                      : new Request(table, Stage.FORWARDING, filter.match(), filter::appliesTo));
+            });
+    return all;
   }
 
   List<FlowRule> rulesOf(SwitchInfo sw, Topology topology, Paths paths) {
     Set<FlowRule> rules = new LinkedHashSet<>();
-    for (Request request : requests) {
+    for (Request request : all()) {
       // Only a rule of the app itself can give a packet metadata, and that rule can send it too.
       if (request.switches.test(sw.id()) && request.match.get(Field.METADATA).isEmpty()) {
         template(request, sw)
@@ -99,12 +131,11 @@ final class PacketRequests {
                 Purpose.plumbing("packets that an app has requested"))
             .cookie(PacketKind.REQUEST_COOKIE)
             .output(PortNumbers.CONTROLLER);
-    if (!request.app.isBuiltIn() && request.stage == Stage.FORWARDING && sw.hasAppTables()) {
+    if (request.table.isPresent() && request.stage == Stage.FORWARDING && sw.hasAppTables()) {
       Match beforeHandlers = request.match.and(Composition.Flag.HANDLED.is(false));
       return request
-          .app
           .table
-          .number()
+          .flatMap(OwnTable::number)
           .map(table -> rule.table(table).match(beforeHandlers).build());
     } else if (!isForwarded.test(request.stage)) {
       return Optional.empty();

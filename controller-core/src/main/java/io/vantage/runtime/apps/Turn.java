@@ -68,6 +68,7 @@ public final class Turn {
       if (!isClaimed) {
         send();
       }
+      offer.answered(app);
       offer.continueAfter(this, isClaimed);
     }
   }

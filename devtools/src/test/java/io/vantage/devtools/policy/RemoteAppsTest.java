@@ -19,6 +19,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Refusal;
+import io.vantage.runtime.apps.PacketFilter;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
@@ -417,7 +418,7 @@ class RemoteAppsTest {
 
     Client subscribe(String name, int home, int port, boolean late, Match match) {
       Client client = new Client(replica(home).switchLoop(), port);
-      var filters = List.of(new Subscription.Filter(List.of(), match));
+      var filters = List.of(new PacketFilter(List.of(), match, /* failsClosed= */ false));
       var wanted =
           new Subscription(
               name, filters, late, false, deadlineMillis, simulation.now(), 0, false, "", "{}");

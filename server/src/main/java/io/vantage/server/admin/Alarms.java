@@ -83,15 +83,11 @@ public record Alarms(
     health
         .wrongClocks()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.CLOCK_DIFFERS, why)));
-    apps.crashed()
-        .forEach(
-            app ->
-                alarms.add(
-                    alarm(
-                        Optional.empty(),
-                        AlarmKind.APP_CRASHED,
-                        "app %s does not run, but its rules stay in force. Start it again, or remove them with 'vantage app stop %1$s'"
-                            .formatted(app))));
+    apps.outages().forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.APP_CRASHED, why)));
+    for (String app : apps.withoutStandby()) {
+      String message = "app %s has no standby. 'vantage app list' shows why".formatted(app);
+      alarms.add(alarm(Optional.empty(), AlarmKind.APP_WITHOUT_STANDBY, message));
+    }
     apps.local.composer.conflicts.all().stream()
         .filter(conflict -> isPresent(conflict.winner()) && isPresent(conflict.loser()))
         .forEach(

@@ -8,7 +8,7 @@ import io.vantage.cluster.Rpc;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.apps.AppApi.AppLogResponse;
 import io.vantage.server.api.apps.AppLogMessage;
-import io.vantage.server.apps.AppLog;
+import io.vantage.server.apps.supervisor.AppLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

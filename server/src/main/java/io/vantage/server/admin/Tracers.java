@@ -16,7 +16,7 @@ import io.vantage.northbound.DesiredRules;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
-import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -5,6 +5,9 @@ public enum TokenKind {
   /** The administrator's token, from a replica's file. */
   FILE,
 
+  /** The token of an installed app. It is derived from the administrator's, and never stored. */
+  APP,
+
   /** A token that an administrator has created. */
   ISSUED,
 

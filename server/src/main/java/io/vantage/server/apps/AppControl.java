@@ -32,6 +32,10 @@ import io.vantage.seer.placement.StrategyApp;
 import io.vantage.seer.placement.VantageSettings;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.apps.AppOnReplica.State;
+import io.vantage.server.apps.supervisor.AppLog;
+import io.vantage.server.apps.supervisor.BadAppException;
+import io.vantage.server.apps.supervisor.DesiredApp;
+import io.vantage.server.apps.supervisor.Release;
 import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.remote.Subscription;
 import java.nio.file.Path;
@@ -46,7 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +90,7 @@ public final class AppControl implements AutoCloseable {
    * Creates the control for one replica.
    *
    * @param configured the built-in apps that have been started from the configuration file
-   * @param directory the directory for jars, which is created when needed
+   * @param directory the directory for jars and the files of apps, which is created when needed
    * @param log this replica's log file, or empty for standard error
    */
   public AppControl(
@@ -100,7 +104,15 @@ public final class AppControl implements AutoCloseable {
     this.network = network;
     this.local = apps;
     this.jars = new Jars(cluster, directory);
-    this.reconciler = new AppReconciler(network, apps, configured, jars, log);
+    this.reconciler =
+        new AppReconciler(
+            cluster.local(),
+            network,
+            apps,
+            configured,
+            jars,
+            new AppLauncher(apps, jars, directory.resolve("files")),
+            log);
     this.remote =
         new RemoteApps(cluster, network, apps, reconciler::isKnown, reconciler::isInstalledScript);
   }
@@ -155,12 +167,10 @@ public final class AppControl implements AutoCloseable {
    * @param reason why the cluster stops the app by itself, or an empty string
    */
   private NetworkCommand runStateCommand(String name, boolean run, String reason) {
-    String key = DesiredApp.key(name);
-    Optional<String> known = storedState(name);
-    DesiredApp app = reconciler.desired().get(name);
-    if (app == null) {
-      throw new CommandRejectedException("there is no app " + name);
-    }
+    DesiredApp app =
+        reconciler
+            .desired(name)
+            .orElseThrow(() -> new CommandRejectedException("there is no app " + name));
     if (run && BuiltInApps.names().contains(name) && GatewayMode.isOn(network.view())) {
       throw new CommandRejectedException(GatewayMode.EXPLANATION);
     }
@@ -173,10 +183,7 @@ public final class AppControl implements AutoCloseable {
       throw new CommandRejectedException(
           conflict.get() + ". Run '" + remedy(name, others) + "' first");
     }
-    String next = app.next(run, reason).text();
-    return known.isPresent()
-        ? new ReplaceConfiguration(key, known.get(), Optional.of(next))
-        : new SetConfiguration(key, next);
+    return replacement(name, app, app.next(run, reason));
   }
 
   /** Returns the command that ends the conflict between an app and the others that run. */
@@ -208,18 +215,53 @@ public final class AppControl implements AutoCloseable {
     return reconciler.desired();
   }
 
-  /** Lets installed Python apps start, with these variables in their environment. */
-  public void setPythonEnvironment(Supplier<Map<String, String>> variables) {
-    reconciler.pythonEnvironment = Optional.of(variables);
+  /**
+   * Lets installed Python apps start, with the variables that a function returns for their names.
+   */
+  public void setPythonEnvironment(Function<String, Map<String, String>> variables) {
+    reconciler.launcher.pythonEnvironment = Optional.of(variables);
   }
 
-  /** Returns the Python apps that should run, but of which no copy does. */
+  /** Returns the apps that users have started themselves, and that have crashed. */
   public Set<String> crashed() {
-    Map<String, DesiredApp> known = list();
-    return Sets.union(
-        Sets.difference(remote.crashes.names(), known.keySet()),
-        Sets.difference(
-            Maps.filterValues(known, app -> app.isPython() && app.run()).keySet(), remote.names()));
+    return Sets.difference(remote.crashes.names(), list().keySet());
+  }
+
+  /** Describes the apps that should work, but do not. */
+  public List<String> outages() {
+    List<String> outages = new ArrayList<>();
+    for (String name : crashed()) {
+      outages.add(
+          "app %s does not run, but its rules stay in force. Start it again, or remove them with 'vantage app stop %1$s'"
+              .formatted(name));
+    }
+    list().forEach((name, app) -> outageOf(name, app).ifPresent(outages::add));
+    return outages;
+  }
+
+  private Optional<String> outageOf(String name, DesiredApp app) {
+    Optional<String> failure =
+        reconciler
+            .statusOf(name)
+            .filter(status -> status.state() == State.FAILED)
+            .map(status -> " On " + cluster.local() + ", it has failed: " + status.reason());
+    if (!app.reason().isEmpty()) {
+      return Optional.of(
+          "app %s was stopped, until you run 'vantage app start %1$s'. The reason is from %s"
+              .formatted(name, app.reason()));
+    } else if (!app.run() || local.runs(name) || (failure.isEmpty() && !app.isPython())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "app %s has no working copy. Its rules stay in force, and Vantage keeps starting it.%s"
+            .formatted(name, failure.orElse("")));
+  }
+
+  /** Returns the installed Python apps that work, but would have no other copy after a crash. */
+  public List<String> withoutStandby() {
+    return Maps.filterValues(list(), app -> app.isPython() && app.run()).keySet().stream()
+        .filter(name -> cluster.members().size() > 1 && remote.lacksStandby(name))
+        .toList();
   }
 
   /** Removes what a crashed app has left. */
@@ -324,34 +366,60 @@ public final class AppControl implements AutoCloseable {
     AppJar descriptor = AppJar.read(jar);
     jars.put(jar);
     String name =
-        descriptor.pythonName().isPresent() ? descriptor.pythonName().get() : nameOf(descriptor);
+        descriptor.python().isPresent() ? descriptor.python().get().name() : nameOf(descriptor);
+    Release release = descriptor.release();
     if (name.equals(StateKey.CORE) || BuiltInApps.names().contains(name)) {
       throw new BadAppException(name + " is the name of a built-in app. Give your app another one");
     }
-    return jars.replicate(descriptor.sha256(), descriptor.size())
-        .thenCompose(done -> network.change(() -> installCommand(name, descriptor)))
-        .thenApply(
-            receipt -> new Installed(name, descriptor.version(), descriptor.sha256(), receipt));
+    return jars.replicate(release.sha256(), release.size())
+        .thenCompose(done -> network.change(() -> installCommand(name, release)))
+        .thenApply(receipt -> new Installed(name, release, receipt));
+  }
+
+  /**
+   * Returns to the good release before the current one, and starts it. That release is on trial
+   * like a new one, and a second rollback undoes the first.
+   *
+   * @throws CommandRejectedException if there is none
+   */
+  public CompletableFuture<Installed> rollBack(String name) {
+    Release before =
+        reconciler.desired(name).stream()
+            .flatMap(app -> app.earlier().stream())
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new CommandRejectedException(
+                        "app %s has no earlier version. A version that fails to start is never kept, so it needs no rollback"
+                            .formatted(name)));
+    return network
+        .change(() -> installCommand(name, before))
+        .thenApply(receipt -> new Installed(name, before, receipt));
   }
 
   /** An installed app. */
-  public record Installed(String name, String version, String sha256, Receipt receipt) {}
+  public record Installed(String name, Release release, Receipt receipt) {}
 
   /** Loads the app once, to get its name and to check that it can be loaded. */
   private String nameOf(AppJar jar) throws BadAppException {
-    AppLoader.Loaded loaded = AppLoader.load(jars.file(jar.sha256()), jar);
+    AppLoader.Loaded loaded = AppLoader.load(jars.file(jar.release().sha256()), jar);
     loaded.loader().close();
     return loaded.name();
   }
 
-  private NetworkCommand installCommand(String name, AppJar jar) {
-    DesiredApp before = reconciler.desired().getOrDefault(name, DesiredApp.builtIn(false));
-    long attempt = before.nextAttempt();
-    DesiredApp next = new DesiredApp(true, attempt, "", jar.version(), jar.sha256(), jar.size());
-    return new SetConfiguration(DesiredApp.key(name), next.text());
+  private NetworkCommand installCommand(String name, Release release) {
+    DesiredApp before = reconciler.desired(name).orElse(DesiredApp.builtIn(false));
+    return replacement(name, before, before.withRelease(release));
   }
 
-  /** Starts or stops an app. Starting also retries an app that has failed. */
+  /** Returns a command that fails if another replica has changed the state in the meantime. */
+  private NetworkCommand replacement(String name, DesiredApp before, DesiredApp after) {
+    return storedState(name).isPresent()
+        ? new ReplaceConfiguration(DesiredApp.key(name), before.text(), Optional.of(after.text()))
+        : new SetConfiguration(DesiredApp.key(name), after.text());
+  }
+
+  /** Starts or stops an app. Starting also restarts an app, without a back-off. */
   public CompletableFuture<Receipt> setRunning(String name, boolean run) {
     return network.change(() -> runStateCommand(name, run, ""));
   }

@@ -3,6 +3,8 @@ package io.vantage.server.apps;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Ints;
 import io.vantage.northbound.App;
+import io.vantage.server.apps.supervisor.BadAppException;
+import io.vantage.server.apps.supervisor.Release;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -18,12 +20,10 @@ import java.util.zip.ZipInputStream;
  *
  * @param mainClass the attribute {@code Vantage-App}: a class that implements {@link App} and has a
  *     public constructor without parameters, or the file name of a Python script
- * @param version the attribute {@code Implementation-Version}
- * @param sha256 the SHA-256 of the jar, in hexadecimal
- * @param pythonName the name of the app if it is a Python script
+ * @param release its version is the attribute {@code Implementation-Version}
+ * @param python is present for a Python app
  */
-record AppJar(
-    String mainClass, String version, String sha256, int size, Optional<String> pythonName) {
+record AppJar(String mainClass, Release release, Optional<PythonJar.Options> python) {
   static final String MAIN_CLASS = "Vantage-App";
   static final String API = "Vantage-Api";
 
@@ -78,15 +78,19 @@ record AppJar(
                 + name
                 + ". Use at most 40 lower-case letters, digits, - and _");
       }
-      return new AppJar(main, DesiredApp.PYTHON, sha256(jar), jar.length, Optional.of(name));
+      int memoryMib =
+          Optional.ofNullable(manifest.get().getValue(PythonJar.MEMORY))
+              .map(Ints::tryParse)
+              .orElse(PythonJar.DEFAULT_MEMORY_MIB);
+      return new AppJar(
+          main,
+          new Release(Release.PYTHON, sha256(jar), jar.length),
+          Optional.of(new PythonJar.Options(name, memoryMib)));
     }
-    return new AppJar(
-        main,
+    String version =
         Optional.ofNullable(manifest.get().getValue(Attributes.Name.IMPLEMENTATION_VERSION))
-            .orElse("0"),
-        sha256(jar),
-        jar.length,
-        Optional.empty());
+            .orElse("0");
+    return new AppJar(main, new Release(version, sha256(jar), jar.length), Optional.empty());
   }
 
   private static String attribute(Attributes manifest, String name, String meaning)

@@ -4,6 +4,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.northbound.App;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.placement.StrategyApp;
+import io.vantage.server.apps.supervisor.BadAppException;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -34,12 +35,7 @@ final class AppLoader extends URLClassLoader {
   }
 
   /** An app and the loader of its classes, which must be closed when the app has stopped. */
-  record Loaded(App app, String name, AppJar jar, AppLoader loader) implements RunningVersion {
-    @Override
-    public void close() {
-      loader.close();
-    }
-  }
+  record Loaded(App app, String name, AppLoader loader) {}
 
   /**
    * Creates an instance of the app in a jar. Limits the time that the app's code may take.
@@ -89,7 +85,7 @@ final class AppLoader extends URLClassLoader {
         throw new BadAppException(
             name + " is the name of a built-in strategy. Return another one from name()");
       }
-      return new Loaded(app, name, jar, loader);
+      return new Loaded(app, name, loader);
     } catch (Exception | Error e) {
       loader.close();
       throw e;

@@ -1,11 +1,10 @@
 package io.vantage.server.apps;
 
-import com.google.common.collect.Collections2;
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.vantage.apps.intent.StoredIntent;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
 import io.vantage.network.FactStore;
 import io.vantage.network.Network;
@@ -15,8 +14,14 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import io.vantage.runtime.apps.AppStatistics;
 import io.vantage.runtime.apps.Apps;
+import io.vantage.runtime.apps.FailClosed;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.apps.AppOnReplica.State;
+import io.vantage.server.apps.supervisor.AppLog;
+import io.vantage.server.apps.supervisor.DesiredApp;
+import io.vantage.server.apps.supervisor.Instance;
+import io.vantage.server.apps.supervisor.Release;
+import io.vantage.server.apps.supervisor.Supervisor;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,20 +33,24 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops the apps on this replica so that they match the desired state of the cluster. It
- * acts on every change, and also checks once a second in case a jar could not be fetched. An app
- * that fails to start is retried only on request. All changes run on one thread.
+ * Gives each app a {@link Supervisor}, and lets it check on every change of the desired state, and
+ * once a second. Each installed app has a thread for that, so no app waits for another. The
+ * built-in apps start quickly, and share the thread that also fetches jars and removes rules.
  */
 final class AppReconciler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AppReconciler.class);
-  private static final long CHECK_SECONDS = 1;
+  private static final int CHECK_SECONDS = 1;
   private static final long RETRY_SECONDS = 5;
   private static final int CLEAN_CHECKS = 3;
 
@@ -50,12 +59,11 @@ final class AppReconciler implements AutoCloseable {
   private final Apps apps;
   final Set<String> configured;
   private final Jars jars;
+  final AppLauncher launcher;
+  private final ReplicaId replica;
   private final Optional<Path> log;
   private final ScheduledExecutorService worker = Async.thread("apps");
-  private final ConcurrentMap<String, ActualState> actual = new ConcurrentHashMap<>();
-
-  /** The running version of each installed app. */
-  private final ConcurrentMap<String, RunningVersion> loadedApps = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, Supervised> supervised = new ConcurrentHashMap<>();
 
   /** SHA-256 of jars that are being fetched, or could not be fetched a moment ago. */
   private final Set<String> fetching = ConcurrentHashMap.newKeySet();
@@ -69,11 +77,58 @@ final class AppReconciler implements AutoCloseable {
   /** Whether this replica had the jars of all installed apps at the last check. */
   volatile boolean hasAllJars;
 
-  /** Tells Python apps how to reach this replica. They wait until its API is there. */
-  volatile Optional<Supplier<Map<String, String>>> pythonEnvironment = Optional.empty();
+  /** A supervisor and its thread. */
+  private final class Supervised {
+    final String name;
+    final Supervisor supervisor;
+    final Optional<ExecutorService> ownThread;
 
-  /** The result of the last change to an app, and the request that it was for. */
-  private record ActualState(DesiredApp desired, State state, String reason) {}
+    /** Ensures that only one check waits while a start or a stop blocks the thread. */
+    private final AtomicBoolean isQueued = new AtomicBoolean();
+
+    private final AtomicInteger dueSeconds = new AtomicInteger();
+    volatile boolean isRemoved;
+
+    Supervised(String name) {
+      this.name = name;
+      this.ownThread =
+          BuiltInApps.names().contains(name)
+              ? Optional.empty()
+              : Optional.of(Async.thread("supervisor-" + name));
+      this.supervisor =
+          new Supervisor(
+              name,
+              replica,
+              (release, onChange) -> launcher.launch(name, release, onChange),
+              () -> requestCheck(0),
+              network::submit);
+    }
+
+    void requestCheck(int seconds) {
+      dueSeconds.accumulateAndGet(seconds, Math::max);
+      if (isQueued.compareAndSet(false, true)) {
+        Async.tryExecute(
+            ownThread.orElse(worker),
+            () -> AppLog.inContextOf(name, () -> tryStep(name, this::check)));
+      }
+    }
+
+    private void check() {
+      isQueued.set(false);
+      Optional<DesiredApp> desired = desired(name);
+      boolean wasRunning = supervisor.status.filter(last -> last.desired().run()).isPresent();
+      supervisor.check(desired.orElse(DesiredApp.builtIn(false)), dueSeconds.getAndSet(0));
+      if (ownThread.isPresent()) {
+        launcher.retainFiles(name, neededJars(desired.stream(), Stream.of(this)));
+      }
+      isRemoved = desired.isEmpty();
+      if (isRemoved) {
+        AppLog.forget(name);
+      } else if (!desired.get().run() && wasRunning) {
+        schedule(0, () -> reconcile(0)); // Its rules can be removed now.
+      }
+    }
+  }
 
   /**
    * Creates a reconciler, which does nothing until {@link #start} is called.
@@ -81,7 +136,16 @@ final class AppReconciler implements AutoCloseable {
    * @param configured the built-in apps that run unless they have been stopped in the cluster
    * @param log this replica's log file, or empty for standard error
    */
-  AppReconciler(Network network, Apps apps, Set<String> configured, Jars jars, Optional<Path> log) {
+  AppReconciler(
+      ReplicaId replica,
+      Network network,
+      Apps apps,
+      Set<String> configured,
+      Jars jars,
+      AppLauncher launcher,
+      Optional<Path> log) {
+    this.replica = replica;
+    this.launcher = launcher;
     this.network = network;
     this.view = network.view();
     this.apps = apps;
@@ -97,21 +161,23 @@ final class AppReconciler implements AutoCloseable {
    *     have only an older one
    */
   void start(CompletableFuture<?> caughtUp) {
-    // A configured app that failed to start is left out here. So it is tried once more, which
-    // records the reason.
+    // A configured app that failed to start is left out here, so its supervisor starts it.
     for (String name : Sets.intersection(configured, apps.statistics().keySet())) {
-      actual.put(name, new ActualState(DesiredApp.builtIn(true), State.RUNNING, ""));
+      launcher.alreadyRunning.add(name);
+      supervise(name).supervisor.check(DesiredApp.builtIn(true), 0);
     }
+    launcher.appsWithFiles().forEach(this::supervise); // They may have been removed meanwhile.
     apps.setEnabledCheck(this::isEnabled);
     jars.start();
     var unused = caughtUp.thenRun(this::subscribe);
   }
 
+  private Supervised supervise(String name) {
+    return supervised.computeIfAbsent(name, Supervised::new);
+  }
+
   private boolean isEnabled(String name) {
-    return Optional.ofNullable(view.configuration().get(DesiredApp.key(name)))
-        .flatMap(DesiredApp::parse)
-        .map(DesiredApp::run)
-        .orElse(configured.contains(name));
+    return desired(name).filter(DesiredApp::run).isPresent();
   }
 
   private void subscribe() {
@@ -120,12 +186,11 @@ final class AppReconciler implements AutoCloseable {
           if (event instanceof NetworkEvent.ConfigurationChanged changed
                   && DesiredApp.appOf(changed.key()).isPresent()
               || event instanceof NetworkEvent.PartitionRestored) {
-            schedule(0, this::reconcile);
+            schedule(0, () -> reconcile(0));
           }
         });
-    schedule(
-        0,
-        () -> worker.scheduleWithFixedDelay(this::reconcile, 0, CHECK_SECONDS, TimeUnit.SECONDS));
+    Runnable tick = () -> reconcile(CHECK_SECONDS);
+    schedule(0, () -> worker.scheduleWithFixedDelay(tick, 0, CHECK_SECONDS, TimeUnit.SECONDS));
   }
 
   /** Returns whether the controller itself, or a built-in or installed app, has this name. */
@@ -136,33 +201,43 @@ final class AppReconciler implements AutoCloseable {
   }
 
   boolean isInstalledScript(String name) {
+    return desired(name).filter(DesiredApp::isPython).isPresent();
+  }
+
+  /** Returns the desired state of a built-in or installed app. */
+  Optional<DesiredApp> desired(String name) {
+    boolean isBuiltIn = BuiltInApps.names().contains(name);
     return Optional.ofNullable(view.configuration().get(DesiredApp.key(name)))
         .flatMap(DesiredApp::parse)
-        .filter(DesiredApp::isPython)
-        .isPresent();
+        // The stored state may name a built-in app of an earlier release.
+        .filter(app -> isBuiltIn || !app.isBuiltIn())
+        .or(
+            () ->
+                Optional.of(DesiredApp.builtIn(configured.contains(name)))
+                    .filter(any -> isBuiltIn));
   }
 
   /** Returns the desired state of all built-in and installed apps. */
   Map<String, DesiredApp> desired() {
     Map<String, DesiredApp> all = new TreeMap<>();
-    BuiltInApps.names()
-        .forEach(name -> all.put(name, DesiredApp.builtIn(configured.contains(name))));
-    view.configuration()
-        .forEach(
-            (key, text) ->
-                DesiredApp.appOf(key)
-                    .ifPresent(
-                        name -> DesiredApp.parse(text).ifPresent(app -> all.put(name, app))));
-    // The stored state may name a built-in app of an earlier release.
-    all.entrySet()
-        .removeIf(app -> app.getValue().isBuiltIn() && !BuiltInApps.names().contains(app.getKey()));
+    Stream.concat(
+            BuiltInApps.names().stream(),
+            view.configuration().keySet().stream().flatMap(key -> DesiredApp.appOf(key).stream()))
+        .forEach(name -> desired(name).ifPresent(app -> all.put(name, app)));
     return all;
+  }
+
+  /** Returns the state of an app on this replica, unless it has not been checked yet. */
+  Optional<Supervisor.Status> statusOf(String name) {
+    return Optional.ofNullable(supervised.get(name)).flatMap(each -> each.supervisor.status);
   }
 
   /** Returns whether this replica runs the desired version of an app. */
   boolean runsDesiredVersion(String name) {
-    ActualState now = actual.get(name);
-    return now != null && now.state() == State.RUNNING && now.desired().equals(desired().get(name));
+    return statusOf(name)
+        .filter(now -> now.state() == State.RUNNING)
+        .flatMap(now -> desired(name).filter(app -> app.attempt() == now.desired().attempt()))
+        .isPresent();
   }
 
   /** Describes the apps whose jars this replica lacks, and cannot fetch. */
@@ -171,7 +246,7 @@ final class AppReconciler implements AutoCloseable {
       return List.of();
     }
     return desired().entrySet().stream()
-        .filter(app -> unavailable.contains(app.getValue().sha256()))
+        .filter(app -> unavailable.contains(app.getValue().release().sha256()))
         .map(
             app ->
                 "the jar of app %s is missing or damaged, and no other replica provides it. Install the app again"
@@ -197,16 +272,17 @@ final class AppReconciler implements AutoCloseable {
 
   private AppOnReplica status(String name, DesiredApp desired, Optional<AppStatistics> statistics) {
     State before = desired.run() ? State.FETCHING : State.STOPPED;
-    ActualState now = actual.getOrDefault(name, new ActualState(desired, before, desired.reason()));
+    Supervisor.Status now =
+        statusOf(name)
+            .orElse(new Supervisor.Status(desired, before, Optional.empty(), desired.reason()));
     Optional<String> suspended = statistics.flatMap(AppStatistics::suspended);
     boolean isSuspended = now.state() == State.RUNNING && suspended.isPresent();
     boolean awaitsCopy = desired.isPython() && now.state() == State.RUNNING && statistics.isEmpty();
-    Optional<AppJar> jar = Optional.ofNullable(loadedApps.get(name)).map(RunningVersion::jar);
     return AppOnReplica.of(
         isSuspended ? State.SUSPENDED : awaitsCopy ? State.PENDING : now.state(),
         now.desired().attempt(),
-        jar.map(AppJar::version).orElse(""),
-        jar.map(AppJar::sha256).orElse(""),
+        now.running().map(Release::version).orElse(""),
+        now.running().map(Release::sha256).orElse(""),
         suspended.or(() -> statistics.flatMap(AppReconciler::stuckReason)).orElse(now.reason()),
         statistics,
         log);
@@ -223,25 +299,49 @@ final class AppReconciler implements AutoCloseable {
     Async.tryExecute(later -> worker.schedule(later, seconds, TimeUnit.SECONDS), task);
   }
 
-  /** Brings all apps to their requested state. Must be called on the worker thread. */
-  private void reconcile() {
+  /**
+   * Brings all apps to their requested state. Must be called on the worker thread.
+   *
+   * @param seconds see {@link Instance#check}
+   */
+  private void reconcile(int seconds) {
     Map<String, DesiredApp> desired = desired();
-    Sets.difference(actual.keySet(), desired.keySet())
-        .forEach(name -> tryStep(name, () -> stopApp(name)));
-    desired.forEach((name, app) -> tryStep(name, () -> reconcile(name, app)));
+    for (Supervised app : supervised.values()) {
+      if (app.isRemoved && !desired.containsKey(app.name)) {
+        supervised.remove(app.name);
+        app.ownThread.ifPresent(ExecutorService::shutdown);
+        cleanChecks.setCount(app.name, 0);
+      }
+    }
+    Sets.union(desired.keySet(), supervised.keySet())
+        .immutableCopy()
+        .forEach(name -> supervise(name).requestCheck(seconds));
     desired.forEach((name, app) -> tryStep(name, () -> removeRulesIfStopped(name, app)));
-    Set<String> needed = new HashSet<>();
-    desired.values().forEach(app -> needed.add(app.sha256()));
-    loadedApps.values().forEach(app -> needed.add(app.jar().sha256()));
-    tryStep("jars", () -> jars.retain(needed));
-    // The jars of stopped apps are fetched too, because the replicas that have them may leave the
-    // cluster.
-    Map<String, DesiredApp> missing =
-        Map.copyOf(
-            Maps.filterValues(desired, app -> !app.sha256().isEmpty() && !jars.has(app.sha256())));
-    unavailable.retainAll(Collections2.transform(missing.values(), DesiredApp::sha256));
-    missing.forEach(this::fetch);
-    hasAllJars = missing.isEmpty();
+    tryStep(
+        "jars",
+        () -> jars.retain(neededJars(desired.values().stream(), supervised.values().stream())));
+    // The jars of stopped apps and of earlier releases are fetched too, because the replicas that
+    // have them may leave the cluster.
+    Set<String> missing = new HashSet<>();
+    desired.forEach(
+        (name, app) ->
+            app.releases()
+                .filter(release -> !jars.has(release.sha256()) && missing.add(release.sha256()))
+                .forEach(release -> fetch(name, release)));
+    unavailable.retainAll(missing);
+    hasAllJars =
+        desired.values().stream().noneMatch(app -> missing.contains(app.release().sha256()));
+  }
+
+  private static Set<String> neededJars(Stream<DesiredApp> desired, Stream<Supervised> running) {
+    return Stream.concat(
+            desired.flatMap(DesiredApp::releases),
+            running
+                .flatMap(each -> each.supervisor.status.stream())
+                .flatMap(status -> status.running().stream()))
+        .map(Release::sha256)
+        .filter(sha256 -> !sha256.isEmpty())
+        .collect(Collectors.toSet());
   }
 
   /** Runs a step so that its failure does not affect other apps. */
@@ -260,7 +360,7 @@ final class AppReconciler implements AutoCloseable {
    * cluster has stopped for misbehaving keeps its rules, like one that has crashed.
    */
   private void removeRulesIfStopped(String name, DesiredApp desired) {
-    if (desired.run()) {
+    if (desired.run() || statusOf(name).filter(now -> now.state() != State.STOPPED).isPresent()) {
       cleanChecks.setCount(name, 0);
     } else if ((BuiltInApps.isForwarder(name) || !desired.isBuiltIn())
         && desired.reason().isEmpty()
@@ -275,48 +375,19 @@ final class AppReconciler implements AutoCloseable {
   }
 
   /**
-   * Returns the commands that remove the rules of an app, and then its groups, meters, intents and
-   * facts.
+   * Returns the commands that remove the rules of an app, and then its groups, meters, filters that
+   * fail closed, intents and facts.
    */
   static List<NetworkCommand> removalOfRules(NetworkView view, String name) {
     List<NetworkCommand> commands = new ArrayList<>(Apps.removalOfRules(view, name));
+    commands.addAll(FailClosed.change(view, name, List.of()).stream().toList());
     commands.addAll(StoredIntent.removalOfAll(view, name));
     commands.addAll(FactStore.nextChanges(view, name, List.of()));
     return commands;
   }
 
-  private void reconcile(String name, DesiredApp desired) {
-    ActualState now = actual.get(name);
-    if (now != null
-        && now.state() == State.RUNNING
-        && now.desired().equals(desired)
-        && loadedApps.containsKey(name)
-        && loadedApps.get(name).hasEnded()) {
-      AppLog.inContextOf(
-          name,
-          () -> {
-            LOG.warn("the process of app {} has ended, and is started again", name);
-            jars.read(desired.sha256()).ifPresent(jar -> run(name, desired, Optional.of(jar)));
-          });
-    } else if (now == null ? !desired.run() : now.desired().equals(desired)) {
-      return; // already in the desired state
-    } else if (!desired.run()) {
-      stopApp(name);
-      actual.put(name, new ActualState(desired, State.STOPPED, desired.reason()));
-    } else if (desired.isBuiltIn()) {
-      AppLog.begin(name, () -> run(name, desired, Optional.empty()));
-    } else if (!desired.isPython() || pythonEnvironment.isPresent()) {
-      Optional<byte[]> jar = jars.read(desired.sha256());
-      if (jar.isPresent()) {
-        AppLog.begin(name, () -> run(name, desired, jar));
-      } else {
-        fetch(name, desired);
-      }
-    }
-  }
-
   /** Fetches a jar. The running version continues until the jar has arrived. */
-  private void fetch(String name, DesiredApp desired) {
+  private void fetch(String name, Release desired) {
     if (!fetching.add(desired.sha256())) {
       return;
     }
@@ -325,7 +396,7 @@ final class AppReconciler implements AutoCloseable {
             (done, error) -> {
               if (error == null) {
                 fetching.remove(desired.sha256());
-                schedule(0, this::reconcile);
+                schedule(0, () -> reconcile(0));
               } else {
                 unavailable.add(desired.sha256());
                 LOG.warn("could not fetch the jar of app {}: {}", name, error.getMessage());
@@ -334,56 +405,10 @@ final class AppReconciler implements AutoCloseable {
             });
   }
 
-  private void run(String name, DesiredApp desired, Optional<byte[]> jar) {
-    try {
-      if (jar.isPresent()) {
-        load(name, AppJar.read(jar.get()));
-      } else {
-        apps.start(BuiltInApps.create(name), Apps.Isolation.NONE);
-      }
-      actual.put(name, new ActualState(desired, State.RUNNING, ""));
-      LOG.info("started app {} {}", name, desired.version());
-    } catch (BadAppException | RuntimeException | Error e) {
-      LOG.warn("could not start app {}", name, e);
-      actual.put(name, new ActualState(desired, State.FAILED, String.valueOf(e.getMessage())));
-    }
-  }
-
-  /** Loads and starts a version of an app. It replaces the running version, if there is one. */
-  private void load(String name, AppJar jar) throws BadAppException {
-    RunningVersion next =
-        jar.pythonName().isPresent()
-            ? new AppProcess(jars.file(jar.sha256()), jar, pythonEnvironment.orElseThrow().get())
-            : startJava(name, jar);
-    Optional.ofNullable(loadedApps.put(name, next)).ifPresent(RunningVersion::close);
-  }
-
-  private RunningVersion startJava(String name, AppJar jar) throws BadAppException {
-    AppLoader.Loaded loaded = AppLoader.load(jars.file(jar.sha256()), jar);
-    try {
-      if (!loaded.name().equals(name)) {
-        throw new BadAppException("the app's name is " + loaded.name());
-      }
-      apps.composer.conflicts.forget(name);
-      apps.start(loaded.app(), Apps.Isolation.OWN_THREAD);
-    } catch (BadAppException | RuntimeException | Error e) {
-      loaded.loader().close();
-      throw e;
-    }
-    return loaded;
-  }
-
-  private void stopApp(String name) {
-    if (!(loadedApps.get(name) instanceof AppProcess)) {
-      apps.stop(name);
-    }
-    actual.remove(name);
-    Optional.ofNullable(loadedApps.remove(name)).ifPresent(RunningVersion::close);
-  }
-
   /** Stops reconciling. The apps keep running. */
   @Override
   public void close() {
     worker.shutdownNow();
+    supervised.values().forEach(each -> each.ownThread.ifPresent(ExecutorService::shutdownNow));
   }
 }

@@ -3,12 +3,14 @@ package io.vantage.server.apps;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.collect.Sets;
 import com.google.common.io.MoreFiles;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.apps.supervisor.Release;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +58,8 @@ public final class Jars implements AutoCloseable {
 
   private final Cluster cluster;
   private final Path directory;
+
+  private final Set<String> wereNeeded = new HashSet<>();
 
   /** Runs the downloads, which block. */
   private final ExecutorService downloads =
@@ -128,10 +133,16 @@ public final class Jars implements AutoCloseable {
     }
   }
 
-  /** Deletes jars that are not needed, except recent ones. */
+  /**
+   * Deletes the jars that are not needed, except recent ones that have not been needed yet. One
+   * thread at a time may call this.
+   */
   void retain(Set<String> needed) {
+    Sets.difference(wereNeeded, needed).forEach(sha256 -> file(sha256).toFile().delete());
+    wereNeeded.retainAll(needed);
+    wereNeeded.addAll(needed);
     long limit = System.currentTimeMillis() - MIN_AGE.toMillis();
-    File[] old = directory.toFile().listFiles(file -> file.lastModified() < limit);
+    File[] old = directory.toFile().listFiles(file -> file.isFile() && file.lastModified() < limit);
     for (File file : old == null ? new File[0] : old) { // there may be no directory
       if (!needed.contains(file.getName().replace(".jar", ""))) {
         var unused = file.delete(); // if this fails, the next call tries again
@@ -188,7 +199,7 @@ public final class Jars implements AutoCloseable {
   }
 
   /** Returns the jar of an installed app, from another replica if it is missing or damaged here. */
-  public CompletableFuture<byte[]> of(DesiredApp app) {
+  public CompletableFuture<byte[]> of(Release app) {
     return read(app.sha256())
         .map(CompletableFuture::completedFuture)
         .orElseGet(

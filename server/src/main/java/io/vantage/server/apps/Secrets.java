@@ -3,6 +3,7 @@ package io.vantage.server.apps;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.runtime.apps.Apps;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.util.regex.Pattern;
 
 /**

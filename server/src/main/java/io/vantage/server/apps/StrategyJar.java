@@ -2,6 +2,7 @@ package io.vantage.server.apps;
 
 import io.vantage.seer.placement.StrategyApp;
 import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.apps.supervisor.BadAppException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,13 @@ public final class StrategyJar {
       if (Files.size(file) > AppApi.MAX_JAR_BYTES) {
         throw new BadAppException("has more than " + (AppApi.MAX_JAR_BYTES >> 20) + " MiB");
       }
-      AppLoader.Loaded loaded = AppLoader.load(file, AppJar.read(Files.readAllBytes(file)));
+      AppJar jar = AppJar.read(Files.readAllBytes(file));
+      AppLoader.Loaded loaded = AppLoader.load(file, jar);
       loaded.loader().close();
       if (!(loaded.app() instanceof StrategyApp)) {
         throw new BadAppException(
             "class %s does not implement %s"
-                .formatted(loaded.jar().mainClass(), StrategyApp.class.getName()));
+                .formatted(jar.mainClass(), StrategyApp.class.getName()));
       }
       return loaded.name();
     } catch (IOException e) {

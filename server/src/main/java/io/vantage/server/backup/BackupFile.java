@@ -23,7 +23,7 @@ import io.vantage.network.StateEntry;
 import io.vantage.network.store.DesiredState;
 import io.vantage.network.store.DesiredState.KnownSwitch;
 import io.vantage.network.store.NetworkTypes;
-import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -164,7 +164,10 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
     installed(state)
         .forEach(
             (name, app) ->
-                checkArgument(present.contains(app.sha256()), "lacks the jar of app %s", name));
+                checkArgument(
+                    app.releases().allMatch(each -> present.contains(each.sha256())),
+                    "lacks the jar of app %s",
+                    name));
     return this;
   }
 

@@ -27,7 +27,8 @@ import io.vantage.network.store.NetworkTypes;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
-import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.supervisor.DesiredApp;
+import io.vantage.server.apps.supervisor.Release;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,12 +98,14 @@ public record Backups(
         .forEach(
             (name, app) -> {
               String missing = "no replica provides the jar of app " + name;
-              CompletableFuture<byte[]> jar =
-                  apps.jars
-                      .of(app)
-                      .exceptionallyCompose(
-                          e -> CompletableFuture.failedFuture(ApiException.unavailable(missing)));
-              jars.add(Await.result(jar, TIMEOUT, missing));
+              for (Release release : app.releases().distinct().toList()) {
+                CompletableFuture<byte[]> jar =
+                    apps.jars
+                        .of(release)
+                        .exceptionallyCompose(
+                            e -> CompletableFuture.failedFuture(ApiException.unavailable(missing)));
+                jars.add(Await.result(jar, TIMEOUT, missing));
+              }
             });
     return new BackupFile(created, state, jars);
   }

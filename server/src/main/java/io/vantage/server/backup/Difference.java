@@ -31,7 +31,7 @@ import io.vantage.network.store.NetworkCommands;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.server.api.cluster.BackupApi.Edit;
 import io.vantage.server.api.cluster.BackupApi.ItemChange;
-import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -173,7 +173,7 @@ public final class Difference {
   private static String value(String text) {
     return DesiredApp.parse(text)
         .filter(app -> app.text().equals(text))
-        .map(app -> ((app.run() ? "running " : "stopped ") + app.version()).strip())
+        .map(app -> ((app.run() ? "running " : "stopped ") + app.release().version()).strip())
         .orElse(text);
   }
 

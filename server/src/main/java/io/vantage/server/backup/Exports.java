@@ -9,7 +9,7 @@ import io.vantage.server.admin.SeerControl;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.BackupApi.ExportFormat;
 import io.vantage.server.api.schema.FieldError;
-import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -129,8 +129,12 @@ public final class Authenticator {
 
   private boolean isTrustedAs(Role role, Token token) {
     return role == Role.VIEWER
-        || token.kind() == TokenKind.FILE
+        || worksWithoutLeader(token)
         || cluster.partition(PartitionId.SYSTEM).age().compareTo(MAX_TOKEN_AGE) < 0;
+  }
+
+  private static boolean worksWithoutLeader(Token token) {
+    return token.kind() == TokenKind.FILE || token.kind() == TokenKind.APP;
   }
 
   /** Validates the token of a request, and stores it as the {@link #caller} of the request. */
@@ -141,8 +145,7 @@ public final class Authenticator {
           "this needs the header 'Authorization: Bearer TOKEN'. 'vantage token' prints a token");
     }
     Optional<Token> found = tokens.find(Tokens.hash(header.substring(SCHEME.length()).strip()));
-    if (found.filter(token -> token.kind() == TokenKind.FILE).isEmpty()
-        && !cluster.isOperational()) {
+    if (found.filter(Authenticator::worksWithoutLeader).isEmpty() && !cluster.isOperational()) {
       throw ApiException.unavailable(
           "this replica admits only the administrator's token until it is up to date");
     }

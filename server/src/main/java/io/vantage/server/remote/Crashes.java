@@ -25,7 +25,9 @@ public final class Crashes {
 
   /** Returns the apps that have neither stopped on purpose, nor run. */
   public Set<String> names() {
-    return Sets.difference(started.all().keySet(), apps.names());
+    return Sets.difference(
+        Sets.union(started.all().keySet(), apps.apps.composer.failClosed.byApp().keySet()),
+        apps.names());
   }
 
   void recordStart(String app) {

@@ -1,7 +1,6 @@
 package io.vantage.server.remote;
 
 import io.vantage.apps.support.Neighbours;
-import io.vantage.model.DatapathId;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
@@ -20,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 
 /**
  * Acts as the proxy of a remote app on one replica. A remote app runs in its own process, and its
@@ -79,12 +77,10 @@ final class RemoteApp implements InternalApp, Turn.Taker {
     context = given;
     neighbours = new Neighbours(context);
     for (var filter : lease.subscription().filters()) {
-      Predicate<DatapathId> switches =
-          dpid -> filter.switches().isEmpty() || filter.switches().contains(dpid);
       if (filter.match().equals(Match.ANY)) {
-        context.requestUnmatchedPackets(switches);
+        context.requestUnmatchedPackets(filter::appliesTo);
       } else {
-        context.requestPackets(filter.match(), switches);
+        context.requestPackets(filter.match(), filter::appliesTo);
       }
     }
     context.onError(refusal -> sendHome(new RemoteCalls.SwitchRefusal(name(), refusal)));

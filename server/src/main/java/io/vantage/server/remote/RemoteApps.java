@@ -13,6 +13,8 @@ import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Switch;
 import io.vantage.runtime.apps.AppFailedException;
 import io.vantage.runtime.apps.Apps;
+import io.vantage.runtime.apps.FailClosed;
+import io.vantage.runtime.apps.PacketFilter;
 import io.vantage.server.remote.RemoteCalls.Announcement;
 import io.vantage.server.remote.RemoteCalls.Lease;
 import io.vantage.server.remote.RemoteCalls.Loss;
@@ -71,6 +73,7 @@ public final class RemoteApps implements AutoCloseable {
   final Apps apps;
   final CommandRouter commands;
   private final Cluster cluster;
+  private final Network network;
   private final Predicate<String> isTaken;
   private final Predicate<String> isInstalledScript;
   private final ScheduledExecutorService worker = Async.thread("remote-apps");
@@ -95,6 +98,7 @@ public final class RemoteApps implements AutoCloseable {
     this.isInstalledScript = isInstalledScript;
     this.crashes = new Crashes(this, network);
     this.cluster = cluster;
+    this.network = network;
     this.apps = apps;
     this.isTaken = isTaken;
     this.commands = new CommandRouter(this, new Masters(cluster, network.view()));
@@ -124,6 +128,11 @@ public final class RemoteApps implements AutoCloseable {
   /** Returns the names of the remote apps. */
   public Set<String> names() {
     return Set.copyOf(running.keySet());
+  }
+
+  /** Returns whether a copy of an app works, but none stands by. */
+  public boolean lacksStandby(String app) {
+    return !copies.isVacant(app) && !copies.hasStandby(app);
   }
 
   /** Returns the subscription of the copy of an app that runs. */
@@ -215,8 +224,28 @@ public final class RemoteApps implements AutoCloseable {
         () -> {
           if (subscribers.get(copy.lease.app()) == copy) {
             crashes.recordStop(copy.lease.app());
+            // The next version of an installed app, or a standby, goes on with the same filters.
+            if (!isTaken.test(copy.lease.app()) && !copies.hasStandby(copy.lease.app())) {
+              var unused = storeFilters(copy.lease.app(), List.of());
+            }
           }
         });
+  }
+
+  /** Completes when this replica has stored those of the filters that fail closed. */
+  private CompletableFuture<?> storeFilters(String app, List<PacketFilter> filters) {
+    return FailClosed.change(network.view(), app, filters)
+        .<CompletableFuture<?>>map(
+            command ->
+                network
+                    .submit(command)
+                    .thenCompose(receipt -> network.await(receipt, READY_TIMEOUT))
+                    .exceptionally(error -> null)) // The next heartbeat tries again.
+        .orElse(CompletableFuture.completedFuture(null));
+  }
+
+  private CompletableFuture<?> storeFilters(Subscriber copy) {
+    return storeFilters(copy.lease.app(), copy.lease.subscription().filters());
   }
 
   private void add(Subscriber added) {
@@ -235,7 +264,9 @@ public final class RemoteApps implements AutoCloseable {
                 isKnown -> {
                   if (isKnown) {
                     CompletableFuture.allOf(
-                            mastersKnow, apps.composer.whenRequestsAreInForce(READY_TIMEOUT))
+                            mastersKnow,
+                            storeFilters(added),
+                            apps.composer.whenRequestsAreInForce(READY_TIMEOUT))
                         .thenRun(added.outlet::subscribed);
                   } else {
                     added.outlet.leave(ISOLATED);
@@ -359,6 +390,7 @@ public final class RemoteApps implements AutoCloseable {
   private void heartbeat() {
     copies.expire();
     subscribers.keySet().forEach(this::recordStart);
+    subscribers.values().forEach(this::storeFilters);
     copies.standbys.forEach(Subscriber::heartbeat);
     reconcile();
     for (RemoteApp app : running.values()) {

@@ -1,10 +1,8 @@
 package io.vantage.server.remote;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
-import io.vantage.model.rule.Match;
-import io.vantage.model.rule.MatchField;
+import io.vantage.runtime.apps.PacketFilter;
 import java.util.List;
 
 /**
@@ -22,7 +20,7 @@ import java.util.List;
  */
 public record Subscription(
     String app,
-    List<Filter> filters,
+    List<PacketFilter> filters,
     boolean late,
     boolean removals,
     int deadlineMillis,
@@ -45,23 +43,8 @@ public record Subscription(
         defaults);
   }
 
-  /**
-   * A kind of packet-in.
-   *
-   * @param switches empty for all switches
-   */
-  public record Filter(List<DatapathId> switches, Match match) {
-    public boolean takes(DatapathId dpid, PacketFields packet) {
-      // A filter for all packets does not cover LLDP, which must not be forwarded.
-      return (switches.isEmpty() || switches.contains(dpid))
-          && packet.meets(match)
-          && (!EthernetHeader.isDiscovery(packet.frame())
-              || match.fields().contains(MatchField.LLDP));
-    }
-  }
-
   boolean takes(DatapathId dpid, PacketFields packet) {
-    for (Filter filter : filters) {
+    for (PacketFilter filter : filters) {
       if (filter.takes(dpid, packet)) {
         return true;
       }

@@ -12,7 +12,8 @@ public record Verdict(Outcome outcome, List<Action> actions) {
   /** The packet goes on to the next app. */
   public static final Verdict PASS = new Verdict(Outcome.PASSED, List.of());
 
-  static final Verdict LATE = new Verdict(Outcome.LATE, List.of());
+  /** The app has given no valid answer in time. */
+  public static final Verdict LATE = new Verdict(Outcome.LATE, List.of());
 
   /** Whether the app has claimed the packet, passed it on, or not answered in time. */
   public enum Outcome {

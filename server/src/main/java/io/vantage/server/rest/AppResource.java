@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.atomix.protocols.raft.protocol.InstallResponse;
 import io.vantage.apps.acl.Acl;
 import io.vantage.network.Receipt;
+import io.vantage.northbound.AppResponse;
 import io.vantage.server.admin.AppLogs;
 import io.vantage.server.admin.Await;
 import io.vantage.server.admin.SettingNames;
@@ -16,10 +18,10 @@ import io.vantage.server.api.CommitResponse;
 import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.apps.AppControl;
-import io.vantage.server.apps.BadAppException;
-import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.Secrets;
 import io.vantage.server.apps.StoredSettings;
+import io.vantage.server.apps.supervisor.BadAppException;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +53,11 @@ record AppResource(
                         apps.description(name),
                         app.run() ? RunState.RUNNING : RunState.STOPPED,
                         app.attempt(),
-                        app.version(),
-                        app.sha256(),
+                        app.release().version(),
+                        app.release().sha256(),
+                        app.isOnTrial(),
+                        !app.earlier().isEmpty(),
+                        app.refusal(),
                         app.isBuiltIn(),
                         Optional.of(inOrder.indexOf(name) + 1).filter(position -> position > 0),
                         Maps.transformValues(
@@ -83,11 +88,21 @@ record AppResource(
   @Override
   public InstallResponse installApp(byte[] jar) {
     try {
-      AppControl.Installed app = await(apps.install(jar));
-      return new InstallResponse(Commit.of(app.receipt()), app.name(), app.version(), app.sha256());
+      return toResponse(await(apps.install(jar)));
     } catch (BadAppException e) {
       throw ApiException.badRequest("body", String.valueOf(e.getMessage()));
     }
+  }
+
+  @Override
+  public InstallResponse rollBackApp(String app) {
+    findLocal(app);
+    return toResponse(await(apps.rollBack(app)));
+  }
+
+  private static InstallResponse toResponse(AppControl.Installed app) {
+    return new InstallResponse(
+        Commit.of(app.receipt()), app.name(), app.release().version(), app.release().sha256());
   }
 
   @Override
@@ -163,7 +178,7 @@ record AppResource(
   }
 
   private boolean hasCrashed(String app) {
-    return !apps.list().containsKey(app) && apps.crashed().contains(app);
+    return apps.crashed().contains(app);
   }
 
   private DesiredApp find(String app) {

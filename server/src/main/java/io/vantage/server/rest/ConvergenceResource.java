@@ -5,7 +5,7 @@ import io.vantage.server.admin.SwitchConnections;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.network.ConvergenceApi;
 import io.vantage.server.apps.AppControl;
-import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

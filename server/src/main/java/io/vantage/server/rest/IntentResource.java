@@ -23,7 +23,7 @@ import io.vantage.server.api.Key;
 import io.vantage.server.api.apps.IntentApi;
 import io.vantage.server.api.apps.IntentRequest;
 import io.vantage.server.apps.AppControl;
-import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -16,6 +16,7 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.ReservedMetadata;
+import io.vantage.runtime.apps.PacketFilter;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.rules.FlowApi;
@@ -51,7 +52,9 @@ final class PacketMessages {
   }
 
   record FilterMessage(
-      @Default("[]") @Bounds(max = 256) List<DatapathId> switches, @Default("{}") Match match) {}
+      @Default("[]") @Bounds(max = 256) List<DatapathId> switches,
+      @Default("{}") Match match,
+      @Default("false") boolean failClosed) {}
 
   record SubscribeMessage(
       @Bounds(min = 1, max = Json.MAX_OWNER) String app,
@@ -76,8 +79,10 @@ final class PacketMessages {
     }
 
     Subscription subscription() {
-      List<Subscription.Filter> all =
-          filters.stream().map(each -> new Subscription.Filter(each.switches, each.match)).toList();
+      List<PacketFilter> all =
+          filters.stream()
+              .map(each -> new PacketFilter(each.switches, each.match, each.failClosed))
+              .toList();
       return new Subscription(
           app,
           all,

@@ -212,7 +212,7 @@ final class PacketSocket implements Subscriber.Outlet {
       }
       sendNotice("error", "%s: %s (in %s)".formatted(quote(type), problem, quote(message)));
       if (type.equals("answer")) {
-        subscriber.get().answer(message.path("id").asLong(), Verdict.PASS);
+        subscriber.get().answer(message.path("id").asLong(), Verdict.LATE);
       }
     }
   }

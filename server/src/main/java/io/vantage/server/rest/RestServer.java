@@ -123,12 +123,12 @@ public final class RestServer implements AutoCloseable {
     String url = (local ? "http://" : "https://") + HostAndPort.fromParts(publicHost(), port());
     admin.health.setUrl(url);
     admin.apps.setPythonEnvironment(
-        () ->
+        app ->
             Map.of(
                 "VANTAGE_URL",
                 url,
                 "VANTAGE_TOKEN",
-                identity.token(),
+                Tokens.secretOfApp(app, identity.token()),
                 "VANTAGE_CA",
                 identity.authorityFile().toString()));
   }

@@ -11,6 +11,7 @@ import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.StaleVersionException;
 import io.vantage.server.api.TokenKind;
 import io.vantage.server.api.schema.Role;
+import io.vantage.server.apps.supervisor.DesiredApp;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -66,7 +67,32 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
             () ->
                 Optional.ofNullable(network.view().configuration().get(KEY_PREFIX + hash))
                     .flatMap(text -> Token.parse(hash, text)))
+        .or(() -> appTokens().filter(token -> token.hash().equals(hash)).findAny())
         .filter(this::isValid);
+  }
+
+  /**
+   * Returns the secret of an installed app's token. All replicas derive the same one, so an app
+   * needs no commit to start. It is valid until the app is removed.
+   */
+  public static String secretOfApp(String app, String administrator) {
+    return Hashing.hmacSha256(administrator.getBytes(StandardCharsets.UTF_8))
+        .hashString("app " + app, StandardCharsets.UTF_8)
+        .toString();
+  }
+
+  private Stream<Token> appTokens() {
+    return network.view().configuration().keySet().stream()
+        .flatMap(key -> DesiredApp.appOf(key).stream())
+        .map(
+            app ->
+                new Token(
+                    hash(secretOfApp(app, administrator.get())),
+                    "app:" + app,
+                    Role.OPERATOR,
+                    TokenKind.APP,
+                    Optional.empty(),
+                    Optional.empty()));
   }
 
   private boolean isValid(Token token) {

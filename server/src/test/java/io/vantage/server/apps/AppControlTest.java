@@ -25,6 +25,8 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
+import io.vantage.server.apps.supervisor.DesiredApp;
+import io.vantage.server.apps.supervisor.Release;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -88,8 +90,12 @@ class AppControlTest {
   }
 
   private void want(String version, int attempt) {
-    DesiredApp wanted = new DesiredApp(true, attempt, "", version, "0".repeat(64), 1);
+    DesiredApp wanted = desired(true, attempt, new Release(version, "0".repeat(64), 1));
     network.submit(new SetConfiguration(KEY, wanted.text())).join();
+  }
+
+  private static DesiredApp desired(boolean run, int attempt, Release release) {
+    return new DesiredApp(run, attempt, "", release, false, List.of(), "");
   }
 
   private DesiredApp wanted() {
@@ -109,7 +115,7 @@ class AppControlTest {
   @Test
   void shouldReportAJarThatNoReplicaHasUntilItIsBack() {
     byte[] jar = {1};
-    DesiredApp stopped = new DesiredApp(false, 1, "", "1", AppJar.sha256(jar), jar.length);
+    DesiredApp stopped = desired(false, 1, new Release("1", AppJar.sha256(jar), jar.length));
     network.submit(new SetConfiguration(KEY, stopped.text())).join();
     try (AppControl apps = control(Set.of())) {
       apps.start(caughtUp);
@@ -133,7 +139,7 @@ class AppControlTest {
 
     DesiredApp now = wanted();
     assertThat(now.run()).isFalse();
-    assertThat(now.version()).isEqualTo("2.0");
+    assertThat(now.release().version()).isEqualTo("2.0");
   }
 
   @Test
@@ -170,7 +176,7 @@ class AppControlTest {
   void shouldKeepTheReleaseThatSomebodyInstallsWhileTheAppIsBeingRemoved() {
     want("1.0", 1);
     try (AppControl apps = control(Set.of())) {
-      DesiredApp next = new DesiredApp(true, 2, "", "2.0", "0".repeat(64), 1);
+      DesiredApp next = desired(true, 2, new Release("2.0", "0".repeat(64), 1));
       // After the command that stops the app.
       somebodyElse.set(
           () -> somebodyElse.set(() -> network.submit(new SetConfiguration(KEY, next.text()))));
@@ -180,7 +186,7 @@ class AppControlTest {
 
     DesiredApp now = wanted();
     assertThat(now.run()).isTrue();
-    assertThat(now.version()).isEqualTo("2.0");
+    assertThat(now.release().version()).isEqualTo("2.0");
   }
 
   @Test
@@ -196,7 +202,7 @@ class AppControlTest {
       assertThat(removed).failsWithin(Duration.ofSeconds(5));
     }
 
-    assertThat(wanted().version()).isEqualTo("2.0");
+    assertThat(wanted().release().version()).isEqualTo("2.0");
   }
 
   @Test

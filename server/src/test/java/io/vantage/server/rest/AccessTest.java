@@ -58,6 +58,7 @@ class AccessTest {
   private static final Set<String> FOR_ADMINISTRATORS =
       Set.of(
           "installApp",
+          "rollBackApp",
           "removeApp",
           "getBackup",
           "restoreBackup",

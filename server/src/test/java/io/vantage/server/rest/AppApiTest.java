@@ -192,15 +192,18 @@ class AppApiTest {
   }
 
   @Test
-  void shouldShowWhyAnAppFailsToStartAndKeepTheReleaseBefore() {
+  void shouldRefuseAReleaseThatFailsToStartAndRollBackPastIt() {
     install(AppJars.app("mine", "1.0", RULE));
-    awaitState("mine", "running", "1.0");
+    await().until(() -> !api.get("/api/v1/apps/mine").path("onTrial").asBoolean());
     install(AppJars.app("mine", "2.0", "throw new IllegalStateException(\"no luck\");"));
-    awaitState("mine", "failed", "1.0");
-    assertThat(here("mine").path("reason").asText()).contains("no luck");
+    await().until(() -> api.get("/api/v1/apps/mine").path("refusal").asText().contains("no luck"));
+    assertThat(api.get("/api/v1/apps/mine").path("version").asText()).isEqualTo("1.0");
+    awaitState("mine", "running", "1.0");
 
     install(AppJars.app("mine", "3.0", NOTHING));
     awaitState("mine", "running", "3.0");
+    assertThat(api.send("POST", "/api/v1/apps/mine/rollback", "").status()).isEqualTo(200);
+    awaitState("mine", "running", "1.0");
   }
 
   @Test

@@ -47,9 +47,10 @@ class OpenApiTest {
   private static final SchemaRegistry REGISTRY =
       SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
-  /** Operations that a single replica refuses without Open vSwitch or a failed link. */
+  /** Operations that one replica refuses without Open vSwitch, a failed link or an upgrade. */
   private static final Set<String> REFUSED_ALONE =
       Set.of(
+          "rollBackApp",
           "drainReplica",
           "changeMembers",
           "addPartition",
@@ -213,6 +214,7 @@ class OpenApiTest {
       listEntries          | 200 | GET    /api/v1/apps/mine/maps/m/entries?key=a
       removeEntry          | 200 | DELETE /api/v1/apps/mine/maps/m/entries?key=a
       removeEntry          | 409 | DELETE /api/v1/apps/intents/maps/m/entries?key=a
+      rollBackApp          | 409 | POST   /api/v1/apps/mine/rollback
       removeApp            | 200 | DELETE /api/v1/apps/mine
       removeApp            | 409 | DELETE /api/v1/apps/forwarding
       testPolicy           | 200 | POST   /api/v1/policy/tests | {"tests":["h1 to h2: denied"]}

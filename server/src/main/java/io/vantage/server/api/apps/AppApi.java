@@ -49,10 +49,14 @@ public interface AppApi {
                   + " that runs in its own process, such as a Python app.")
           String version,
       @Description("SHA-256 of the requested jar, or empty for a built-in app.") String sha256,
+      @Description("Whether the requested version has not yet worked on any replica.")
+          boolean onTrial,
+      @Description("Whether a good version before the requested one is stored.")
+          boolean canRollBack,
+      @Description("Why the last upgrade was refused, or empty.") String refusal,
       @Description("Whether the app is built in.") boolean builtIn,
       @Description(
-              "Position among the apps that run on this replica. App 1 gets a packet first, and the"
-                  + " next app gets it only if app 1 does not handle it.")
+              "Position among the apps that run on this replica. If several apps would forward a packet, the first one wins.")
           Optional<Integer> order,
       @Description("Status by replica name.") Map<String, AppOnReplica> replicas,
       @Description("Why the settings of a running app may not work as intended.")
@@ -79,9 +83,14 @@ public interface AppApi {
       consumes = "application/java-archive",
       maxBytes = MAX_JAR_BYTES,
       notes =
-          "Takes the app's jar, at most 16 MiB. Responds once a majority of the replicas has it.")
+          "Takes the app's jar, at most 16 MiB. Responds once a majority of the replicas has it. The version is then on trial. If it fails to start, the last good version returns.")
   @Description("Installs an app, or replaces the one with the same name")
   InstallResponse installApp(@Body byte[] jar);
+
+  @RequiresRole(Role.ADMINISTRATOR)
+  @Route(value = "POST apps/{app}/rollback", notes = "A second rollback undoes the first.")
+  @Description("Returns an installed app to its previous version")
+  InstallResponse rollBackApp(@Description(APP) String app);
 
   @RequiresRole(Role.ADMINISTRATOR)
   @Route(
@@ -111,7 +120,7 @@ public interface AppApi {
       waits = true,
       notes =
           "Messages and stack traces since the app was last started. Each replica keeps"
-              + " the latest 2,000 messages of all apps together. Repeat the request with the"
+              + " about 2,000 lines of each app. Repeat the request with the"
               + " parameter 'after' until the response has no messages.")
   @Description("Returns the log of an installed app")
   AppLogResponse getLogOfApp(

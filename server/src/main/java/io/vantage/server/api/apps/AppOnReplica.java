@@ -57,7 +57,8 @@ public record AppOnReplica(
     STOPPED,
     /** The replica is fetching the jar. */
     FETCHING,
-    /** The app could not be started. */
+    STARTING,
+    /** The app could not be started, or has crashed. It is started again after a back-off. */
     FAILED,
     /** The app misbehaved, so the replica no longer calls it. */
     SUSPENDED,

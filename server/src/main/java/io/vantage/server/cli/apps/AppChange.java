@@ -10,15 +10,10 @@ import io.vantage.server.api.apps.AppApi.InstallResponse;
 import io.vantage.server.api.apps.AppApi.RunState;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.schema.Types;
-import io.vantage.server.apps.PythonJar;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
-import io.vantage.server.cli.base.InputFiles;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +30,7 @@ final class AppChange extends ApiOptions {
       paramLabel = "SECONDS",
       description =
           "How long to wait for all replicas to apply the change (default: ${DEFAULT-VALUE}).")
-  private int timeoutSeconds = 30;
+  private int timeoutSeconds = 330; // A Python app has five minutes for its start.
 
   /** An app that has reached its desired state, and a line that says so. */
   record Outcome(AppResponse app, String text) {}
@@ -53,20 +48,6 @@ final class AppChange extends ApiOptions {
   Outcome setState(String app, RunState state) {
     warn(apps().setStateOfApp(app, new AppStateRequest(state)).warnings());
     return await(app, status -> status.state().name().equals(state.name()), Types.jsonName(state));
-  }
-
-  InstallResponse upload(List<Path> files) throws IOException {
-    Map<String, byte[]> contents = new LinkedHashMap<>();
-    files.forEach(
-        file ->
-            contents.put(
-                String.valueOf(file.getFileName()), InputFiles.read(file, AppApi.MAX_JAR_BYTES)));
-    String first = String.valueOf(files.get(0).getFileName());
-    if (files.size() > 1 && !first.endsWith(".py")) {
-      throw wrongUsage("a Java app must be one jar");
-    }
-    return apps()
-        .installApp(first.endsWith(".py") ? PythonJar.of(first, contents) : contents.get(first));
   }
 
   /** Waits until all replicas run the uploaded jar. */
@@ -101,6 +82,12 @@ final class AppChange extends ApiOptions {
 
   private static Optional<String> missing(
       AppResponse app, Predicate<AppOnReplica> reached, String error) {
+    if (!app.refusal().isEmpty()) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "%s keeps its last good version. The new one is refused, because %s"
+              .formatted(app.name(), app.refusal()));
+    }
     List<String> missing = new ArrayList<>();
     boolean failed = false;
     for (Map.Entry<String, AppOnReplica> replica : app.replicas().entrySet()) {
@@ -115,8 +102,11 @@ final class AppChange extends ApiOptions {
                     || status.state() == AppOnReplica.State.SUSPENDED);
       }
     }
-    if (failed) {
+    // After a failed upgrade, the cluster is about to refuse it.
+    if (failed && !(app.onTrial() && app.canRollBack())) {
       throw new CliException(ExitCode.FAILED, error + String.join(". ", missing));
+    } else if (missing.isEmpty() && app.onTrial() && app.desiredState() == RunState.RUNNING) {
+      missing.add("no copy has taken over yet");
     }
     return Optional.of(String.join(". ", missing)).filter(not(String::isEmpty));
   }

@@ -12,10 +12,13 @@ import io.vantage.server.api.rules.FlowApi;
 import io.vantage.server.api.rules.GroupApi;
 import io.vantage.server.api.rules.MeterApi;
 import io.vantage.server.apps.BuiltInApps;
+import io.vantage.server.apps.PythonJar;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.InputFiles;
 import io.vantage.server.cli.base.ReadOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +39,9 @@ public final class AppCommands {
   /** The number of characters before a syntax error that its message quotes. */
   private static final int QUOTED_CHARS = 30;
 
+  /** Python itself needs about half of this. */
+  private static final int MIN_MEMORY_MIB = 32;
+
   @Command(
       description = {
         "Lists the apps and their status on each replica.",
@@ -51,21 +57,66 @@ public final class AppCommands {
 
   @Command(
       description = {
-        "Installs a jar or a Python script on all replicas, and starts it.",
-        "Replicas that join or restart later install it too. An installed app of the same name is"
-            + " replaced while traffic keeps flowing."
+        "Installs a Python or Java app on all replicas, and keeps it running.",
+        "An installed app of the same name is replaced while traffic keeps flowing. If the new"
+            + " version fails to start, the last good one stays."
       },
-      footer = {"  vantage app install target/my-app-1.0.jar", "  vantage app install firewall.py"})
+      footer = {
+        "  vantage app install firewall.py",
+        "  vantage app install my-project/",
+        "  vantage app install target/my-app-1.0.jar"
+      })
   static void install(
       @Mixin AppChange change,
       @Parameters(
-              paramLabel = "FILE",
+              paramLabel = "PATH",
               arity = "1..*",
               description =
-                  "The jar of a Java app. Or the script of a Python app, followed by its own modules.")
-          List<Path> files)
+                  "The folder of a Python app. Or its script, followed by the files and folders that it needs. Or the jar of a Java app.")
+          List<Path> paths,
+      @Option(
+              names = "--name",
+              paramLabel = "APP",
+              description =
+                  "Name of a Python app (default: the name in App(\"...\"), or else that of the script or its folder).")
+          Optional<String> name,
+      @Option(
+              names = "--memory",
+              paramLabel = "MIB",
+              description =
+                  "A Python app that uses more memory than this is restarted (default: "
+                      + PythonJar.DEFAULT_MEMORY_MIB
+                      + ").")
+          Optional<Integer> memoryMib)
       throws IOException {
-    change.print(change.awaitInstalled(change.upload(files)));
+    byte[] jar;
+    if (Files.isDirectory(paths.get(0)) || paths.get(0).toString().endsWith(".py")) {
+      if (memoryMib.filter(mib -> mib < MIN_MEMORY_MIB).isPresent()) {
+        throw CliException.usage("--memory must be at least %d", MIN_MEMORY_MIB);
+      }
+      PythonProject project = PythonProject.read(paths);
+      jar =
+          project.toJar(
+              new PythonJar.Options(
+                  name.orElseGet(project::name), memoryMib.orElse(PythonJar.DEFAULT_MEMORY_MIB)));
+    } else if (paths.size() > 1 || name.isPresent() || memoryMib.isPresent()) {
+      throw CliException.usage("a Java app must be one jar, without --name and --memory");
+    } else {
+      jar = InputFiles.read(paths.get(0), AppApi.MAX_JAR_BYTES);
+    }
+    change.print(change.awaitInstalled(change.apps().installApp(jar)));
+    change.awaitConvergence();
+  }
+
+  @Command(
+      description = {
+        "Returns an installed app to its previous version.",
+        "Its settings and maps stay as they are. A second rollback undoes the first."
+      },
+      footer = "  vantage app rollback my-app")
+  static void rollback(
+      @Mixin AppChange change, @Parameters(paramLabel = "APP", description = APP) String app) {
+    change.print(change.awaitInstalled(change.apps().rollBackApp(app)));
     change.awaitConvergence();
   }
 

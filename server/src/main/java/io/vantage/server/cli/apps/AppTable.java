@@ -46,6 +46,13 @@ final class AppTable {
               app.warnings()
                   .forEach(warning -> out.printf("warning: %s: %s%n", app.name(), warning)));
     }
+    apps.stream()
+        .filter(app -> !app.refusal().isEmpty())
+        .forEach(
+            app ->
+                out.printf(
+                    "%nThe last upgrade of %s was refused, because %s%n",
+                    app.name(), app.refusal()));
     apps.forEach(
         app ->
             app.replicas()

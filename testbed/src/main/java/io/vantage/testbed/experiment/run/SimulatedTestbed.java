@@ -18,7 +18,7 @@ import io.vantage.server.api.cluster.SeerApi.MovesRequest;
 import io.vantage.server.api.cluster.SeerApi.RoundResponse;
 import io.vantage.server.api.cluster.SeerApi.SeerResponse;
 import io.vantage.server.apps.AppControl;
-import io.vantage.server.apps.BadAppException;
+import io.vantage.server.apps.supervisor.BadAppException;
 import io.vantage.server.cli.strategy.PythonStrategy;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Simulation;

@@ -1,28 +1,31 @@
-package io.vantage.server.apps;
+package io.vantage.server.apps.supervisor;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import com.google.common.base.Ascii;
-import com.google.common.collect.EvictingQueue;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import com.google.common.collect.Lists;
 import io.vantage.server.api.apps.AppLogMessage;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * Keeps the latest log messages of apps in memory: those logged on their threads, and those about
- * their start. Like the log itself, it exists once per process. Thread-safe.
+ * Keeps the latest log messages of each app in memory: what it prints or logs on its threads, and
+ * what its supervisor says about it. Like the log itself, it exists once per process. Thread-safe.
  */
 public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private static final AppLog INSTANCE = new AppLog();
@@ -31,38 +34,71 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private static final Pattern RUNTIME_FRAME =
       Pattern.compile(
           "\t(at (io\\.vantage\\.|java\\.base/|com\\.google\\.common\\.)|\\.\\.\\. ).*");
-  private static final int MAX_ENTRIES = 2_000;
+  private static final int MAX_APPS = 100;
   private static final int MAX_MESSAGE_LENGTH = 8_000;
+  private static final int CHARACTERS_PER_APP = 250_000;
   private static final int CHARACTERS_PER_READ = 100_000;
 
-  private final Queue<AppEntry> entries = EvictingQueue.create(MAX_ENTRIES);
-  private long newest;
+  /** What a message costs in addition to its length. */
+  private static final int MESSAGE_OVERHEAD = 100;
 
-  private record AppEntry(String app, AppLogMessage entry) {}
+  private static final LoadingCache<String, Messages> MESSAGES =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumSize(MAX_APPS)
+          .build(CacheLoader.from(Messages::new));
+  private static final AtomicLong NEWEST = new AtomicLong();
+
+  /** The latest messages of one app. */
+  private static final class Messages {
+    private final Deque<AppLogMessage> oldestFirst = new ArrayDeque<>();
+    private int characters;
+
+    synchronized void add(Instant when, String level, String text) {
+      long number = NEWEST.updateAndGet(last -> Math.max(last + 1, when.toEpochMilli() * 1_000));
+      oldestFirst.add(
+          new AppLogMessage(number, when.truncatedTo(ChronoUnit.MILLIS).toString(), level, text));
+      characters += text.length() + MESSAGE_OVERHEAD;
+      while (characters > CHARACTERS_PER_APP) {
+        characters -= oldestFirst.remove().message().length() + MESSAGE_OVERHEAD;
+      }
+    }
+
+    synchronized List<AppLogMessage> after(long number) {
+      List<AppLogMessage> found = new ArrayList<>();
+      int remaining = CHARACTERS_PER_READ;
+      for (AppLogMessage each : oldestFirst) {
+        if (remaining > 0 && each.number() > number) {
+          found.add(each);
+          remaining -= each.message().length();
+        }
+      }
+      return found;
+    }
+  }
 
   private AppLog() {}
 
   /** Begins to keep messages. Must be called after logging has been configured. */
-  static void attach() {
+  public static void attach() {
     Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
     INSTANCE.setContext(root.getLoggerContext());
     INSTANCE.start();
     root.addAppender(INSTANCE); // does nothing if it has been added before
   }
 
-  /**
-   * Clears the messages of an app and runs its start. Whatever the start logs is kept as the app's
-   * first messages.
-   */
-  static void begin(String app, Runnable start) {
-    synchronized (INSTANCE.entries) {
-      INSTANCE.entries.removeIf(each -> each.app.equals(app));
-    }
-    inContextOf(app, start);
+  public static void forget(String app) {
+    MESSAGES.invalidate(app);
+  }
+
+  static void add(String app, Instant when, String level, String message) {
+    MESSAGES
+        .getUnchecked(app)
+        .add(when, level, Ascii.truncate(message, MAX_MESSAGE_LENGTH, " ..."));
   }
 
   /** Runs code whose messages belong to the log of an app. */
-  static void inContextOf(String app, Runnable code) {
+  public static void inContextOf(String app, Runnable code) {
     MDC.put(APP, app);
     try {
       code.run();
@@ -73,17 +109,9 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
   /** Returns the next messages of an app after the one with this number, oldest first. */
   public static List<AppLogMessage> read(String app, long after) {
-    List<AppLogMessage> found = new ArrayList<>();
-    int remaining = CHARACTERS_PER_READ;
-    synchronized (INSTANCE.entries) {
-      for (AppEntry each : INSTANCE.entries) {
-        if (remaining > 0 && each.entry.number() > after && each.app.equals(app)) {
-          found.add(each.entry);
-          remaining -= each.entry.message().length();
-        }
-      }
-    }
-    return found;
+    return Optional.ofNullable(MESSAGES.getIfPresent(app))
+        .map(messages -> messages.after(after))
+        .orElse(List.of());
   }
 
   @Override
@@ -97,14 +125,7 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
         Optional.ofNullable(event.getThrowableProxy())
             .map(thrown -> "\n" + shortened(ThrowableProxyUtil.asString(thrown)))
             .orElse("");
-    String message =
-        Ascii.truncate(event.getFormattedMessage() + trace, MAX_MESSAGE_LENGTH, " ...");
-    String when = event.getInstant().truncatedTo(ChronoUnit.MILLIS).toString();
-    synchronized (entries) {
-      newest = Math.max(newest + 1, event.getTimeStamp() * 1_000);
-      entries.add(
-          new AppEntry(app, new AppLogMessage(newest, when, event.getLevel().toString(), message)));
-    }
+    add(app, event.getInstant(), event.getLevel().toString(), event.getFormattedMessage() + trace);
   }
 
   /**
