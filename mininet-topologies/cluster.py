@@ -274,14 +274,30 @@ def store_locations(ip: str, switches: Any) -> None:
         for switch in switches
         if all(switch.params.get(k) is not None for k in _DEGREES)
     }
+    _replace_configuration(ip, "place.", desired, own_suffix=json.dumps(_OWNER_MARK)[1:])
+
+
+def store_bandwidths(ip: str, switches: Any) -> None:
+    """Passes on the `bw` of the ports, which all report 10 Gbit/s, in place of those of an earlier network."""
+    desired = {
+        f"bandwidth-kbps.{int(switch.dpid, 16):016x}.{number}": str(round(1000 * float(interface.params["bw"])))
+        for switch in switches
+        for interface, number in switch.ports.items()
+        if 0 < float(interface.params.get("bw") or 0) <= getattr(interface, "bwParamMax", 0)
+    }
+    _replace_configuration(ip, "bandwidth-kbps.", desired)
+
+
+def _replace_configuration(ip: str, prefix: str, desired: dict[str, str], own_suffix: str = "") -> None:
+    """Replaces the entries whose keys have a prefix, and whose values have a suffix. Errors are ignored."""
 
     def store(key: str) -> None:
         body = json.dumps({"value": desired[key]}).encode() if key in desired else None
         request(ip, f"configuration/{key}", "PUT" if body else "DELETE", body)
 
     with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
-        stored = {each["key"]: each["value"] for each in _list(ip, "configuration") if each["key"].startswith("place.")}
-        ours = {key for key, value in stored.items() if value.endswith(json.dumps(_OWNER_MARK)[1:])}
+        stored = {each["key"]: each["value"] for each in _list(ip, "configuration") if each["key"].startswith(prefix)}
+        ours = {key for key, value in stored.items() if value.endswith(own_suffix)}
         changed = [key for key in ours | (desired.keys() - stored.keys()) if stored.get(key) != desired.get(key)]
         with ThreadPoolExecutor(8) as pool:
             list(pool.map(store, changed))

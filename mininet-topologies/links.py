@@ -14,9 +14,9 @@ import shutil
 import socket
 import subprocess
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from mininet.link import Intf, Link, TCIntf
 from mininet.log import warn
@@ -133,6 +133,9 @@ class VantageIntf(TCIntf):
     On a switch, BFD and link probes get a queue of their own. Otherwise, a full link would drop them, and seem dead.
     """
 
+    on_new_bandwidth: ClassVar[Callable[[], None] | None] = None
+    """Tells the controller, while a network runs."""
+
     _has_liveness_queue = False
 
     def config(self, **params: Any) -> Any:
@@ -146,7 +149,12 @@ class VantageIntf(TCIntf):
         ends = [getattr(self.link, name, None) for name in ("intf1", "intf2")]
         if any(is_userspace_switch(end.node) for end in ends if end):
             params.setdefault("txo", False)
-        return super().config(**params)
+        result = super().config(**params)
+        if any(params.get(key) is not None for key in TC_PARAMETERS):  # Mininet has replaced all earlier ones.
+            self.params["bw"] = params.get("bw")
+            if VantageIntf.on_new_bandwidth:
+                VantageIntf.on_new_bandwidth()
+        return result
 
     def bwCmds(self, **params: Any) -> tuple[list[str], str]:
         """Returns the tc commands for the bandwidth. The option use_tbf allows no second queue."""

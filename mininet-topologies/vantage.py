@@ -115,14 +115,18 @@ class VantageSwitch(_network.VantageSwitch):
             else:
                 _cluster.store_locations(address, switches)
             _cluster.declare_hosts(address, switches)
+            _links.VantageIntf.on_new_bandwidth = lambda: _cluster.store_bandwidths(address, switches)
+            _links.VantageIntf.on_new_bandwidth()
             cls._declared_at = address
         return started
 
     @classmethod
     def batchShutdown(cls, switches, **options):
-        """Stops all switches. A cluster that keeps running forgets the names of their hosts."""
+        """Stops all switches. A cluster that keeps running forgets their bandwidths, and the names of their hosts."""
         if cls._declared_at:
             _cluster.declare_hosts(cls._declared_at, [])
+            _cluster.store_bandwidths(cls._declared_at, [])
+            _links.VantageIntf.on_new_bandwidth = None
         return super().batchShutdown(switches, **options)
 
 

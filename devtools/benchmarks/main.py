@@ -22,6 +22,7 @@ import link_failures
 import on_emulated_switches as emulated
 import on_openvswitch as real
 import sickness
+import traffic
 from programs import (
     CHECKOUT,
     BenchmarkError,
@@ -76,6 +77,11 @@ BENCHMARKS = {
             link_failures.protection,
             peers=[link_failures.Unprotected("without protection", CHECKOUT)],
             variants=[("ring,5",), ("abilene",), ("fattree,4",)],
+        ),
+        Benchmark(
+            traffic.traffic,
+            variants=[("fattree,4", pattern) for pattern in ("stride", "staggered", "random")]
+            + [("abilene", "half"), ("ring,8", "half")],
         ),
         Benchmark(real.seer, VantageOverWan, [VantageOverWan("without SEER", CHECKOUT, "off")]),
         Benchmark(

@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import java.util.List;
 import com.google.common.collect.Maps;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.AppStage;
@@ -72,37 +73,45 @@ public final class AppTables {
    * Returns an app's table, and gives it one if necessary. The future fails with a {@link
    * CommandRejectedException} if all tables are in use.
    *
+   * @param yields see {@link AppStage#yields}
    * @param runs tests whether another app runs
    */
   public static CompletableFuture<Integer> claim(
-      Network network, String app, Predicate<String> runs) {
+      Network network, String app, boolean yields, Predicate<String> runs) {
     return of(network.view(), app)
+        .filter(table -> AppStage.yields(table) == yields)
         .map(CompletableFuture::completedFuture)
         .orElseGet(
             () ->
                 network
-                    .change(() -> claimCommand(network.view(), app, runs))
-                    .thenCompose(done -> claim(network, app, runs)));
+                    .change(() -> claimCommand(network.view(), app, yields, runs))
+                    .thenCompose(done -> claim(network, app, yields, runs)));
   }
 
   /** Another app may be faster, so the command may have no effect. */
-  private static NetworkCommand claimCommand(NetworkView view, String app, Predicate<String> runs) {
+  private static NetworkCommand claimCommand(
+      NetworkView view, String app, boolean yields, Predicate<String> runs) {
+    Optional<Integer> unfit = of(view, app).filter(table -> AppStage.yields(table) != yields);
+    if (unfit.isPresent() && hasRules(view, unfit.get())) {
+      throw new CommandRejectedException(
+          "app %s has rules that differ in whether they yield to others. Stop it, and start it again".formatted(app));
+    } else if (unfit.isPresent()) {
+      return new NetworkCommand.RemoveConfiguration(KEY_PREFIX + unfit.get());
+    }
     SortedMap<Integer, Claim> claims = claims(view);
+    List<Integer> fitting = numbers().filter(table -> AppStage.yields(table) == yields).boxed().toList();
     String claim =
         new Claim(1 + claims.values().stream().mapToLong(Claim::number).max().orElse(0), app)
             .text();
-    OptionalInt free =
-        IntStream.concat(
-                numbers()
-                    .filter(
-                        table -> claims.containsKey(table) && claims.get(table).app.equals(app)),
-                numbers().filter(table -> !claims.containsKey(table) && !hasRules(view, table)))
-            .findFirst();
+    Optional<Integer> free =
+        of(view, app)
+            .or(() -> fitting.stream().filter(table -> !claims.containsKey(table) && !hasRules(view, table)).findFirst());
     if (free.isPresent()) {
-      return new NetworkCommand.InitializeConfiguration(KEY_PREFIX + free.getAsInt(), claim);
+      return new NetworkCommand.InitializeConfiguration(KEY_PREFIX + free.get(), claim);
     }
+    Map<Integer, Claim> rivals = Maps.filterKeys(claims, fitting::contains);
     // The oldest claim goes first, because the rules for a new one may still be on their way.
-    return claims.entrySet().stream()
+    return rivals.entrySet().stream()
         .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Claim::number)))
         .filter(old -> !runs.test(old.getValue().app) && !hasRules(view, old.getKey()))
         .findFirst()
@@ -114,7 +123,7 @@ public final class AppTables {
             () ->
                 new CommandRejectedException(
                     "no flow table is free for %s, because %d apps run or have rules. Stop one of them, or remove its rules: %s"
-                        .formatted(app, AppStage.MAX_APPS, String.join(", ", all(view).values()))));
+                        .formatted(app, fitting.size(), String.join(", ", Maps.transformValues(rivals, Claim::app).values()))));
   }
 
   /** Returns whether any switch has a stored rule in a table, apart from its table-miss rule. */

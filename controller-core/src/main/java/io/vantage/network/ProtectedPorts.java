@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.layout.TableLayout;
@@ -14,8 +15,9 @@ import java.util.stream.Collectors;
 /**
  * Names the fast-failover groups with which a switch bypasses a failed link (ADR 64). The app
  * "forwarding" maintains them, and keeps a group for as long as any rule refers to it. So the rules
- * of other apps can be protected too.
+ * of other apps can be protected too: use {@link #output} for the ports in {@link #all}.
  */
+@PublicApi
 public final class ProtectedPorts {
   private static final int MAX_PORT = 0xffff;
 
@@ -52,7 +54,11 @@ public final class ProtectedPorts {
     return ports;
   }
 
-  /** Returns the owners of the rules that use the group of a port, or may still do so. */
+  /**
+   * Returns the owners of the rules that use the group of a port, or may still do so.
+   *
+   * @hidden
+   */
   public static Set<String> users(ConnectPoint port, NetworkView view) {
     Action toGroup = output(port.port());
     return view.flows(port.dpid(), entry -> entry.rule().actions().contains(toGroup)).stream()

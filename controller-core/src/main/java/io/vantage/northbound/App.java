@@ -35,6 +35,15 @@ public interface App {
   }
 
   /**
+   * Returns whether the app's rules see only the packets that all other apps, intents and rules of
+   * operators leave to the built-in forwarding. That suits an app that merely improves paths,
+   * because it then cannot undo a decision of others. Two such apps can run at a time.
+   */
+  default boolean yieldsToOthers() {
+    return false;
+  }
+
+  /**
    * Starts a new instance of the app. It is called once each time that the app is started on a
    * replica, before the first packet. Create the state of the instance here, and register its
    * handlers with the context. The runtime removes handlers and timers when the instance stops. Use

@@ -150,6 +150,12 @@ public interface AppContext {
   /** Reads the current counters and the age of all rules on a switch. */
   CompletableFuture<Counters<FlowCounters>> flowCounters(DatapathId dpid);
 
+  /**
+   * Reads the counters of the rules in the app's own table, which costs much less than reading all.
+   * They are empty for a switch that gives apps no tables of their own.
+   */
+  CompletableFuture<Counters<FlowCounters>> ownFlowCounters(DatapathId dpid);
+
   /** Reads the current counters of a switch's flow tables. */
   CompletableFuture<Counters<TableCounters>> tableCounters(DatapathId dpid);
 

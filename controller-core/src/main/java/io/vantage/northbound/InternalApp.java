@@ -15,6 +15,14 @@ public interface InternalApp extends App {
     return false;
   }
 
+  /**
+   * Returns whether this built-in app runs like an installed one: on a thread and in a table of its
+   * own, and without leaving rules behind.
+   */
+  default boolean isOrdinary() {
+    return false;
+  }
+
   /** Returns the built-in apps without which this built-in app cannot work. */
   default List<String> requires() {
     return List.of();

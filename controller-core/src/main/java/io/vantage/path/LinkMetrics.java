@@ -102,8 +102,7 @@ public final class LinkMetrics {
   }
 
   /**
-   * Returns the traffic in the link's direction. Unless these metrics come from {@code
-   * InternalContext.linkMetrics}, it is accurate to 1 Mbit/s or a quarter, and up to twelve seconds
+   * Returns the traffic in the link's direction. Unless these metrics come from {@code AppContext.linkMetrics}, it is accurate to 1 Mbit/s or a quarter, and up to twelve seconds
    * old.
    */
   public long loadKbps(Link link) {
@@ -112,19 +111,28 @@ public final class LinkMetrics {
   }
 
   /**
-   * Returns the capacity that a user has set, or else the speed of the slower port. It is empty if
-   * neither port reports a speed.
+   * Returns the capacity that a user has set, or else the bandwidth that Mininet has declared, or
+   * else the speed of the slower port. It is empty if none of them is known.
    */
   public Optional<Long> capacityKbps(Link link) {
     return setting(Setting.CAPACITY_MBPS, link, Constraints.MAX_BANDWIDTH_MBPS)
         .map(mbps -> mbps * 1_000)
-        .or(
-            () ->
-                Stream.of(link.from(), link.to())
-                    .map(topology.ports()::get)
-                    .filter(port -> port != null && port.speedKbps() > 0)
-                    .map(Port::speedKbps)
-                    .min(Long::compare));
+        .or(() -> declaredKbps(link.from()))
+        .or(() -> Stream.of(link.from(), link.to()).flatMap(port -> speedKbps(port).stream()).min(Long::compare));
+  }
+
+  /** Returns how much a port can send, for example to a host: its declared bandwidth or speed. */
+  public Optional<Long> capacityKbps(ConnectPoint port) {
+    return declaredKbps(port).or(() -> speedKbps(port));
+  }
+
+  private Optional<Long> declaredKbps(ConnectPoint port) {
+    String key = "bandwidth-kbps." + port.dpid() + "." + Integer.toUnsignedString(port.port());
+    return Optional.ofNullable(configuration.get(key)).map(Longs::tryParse).filter(kbps -> kbps > 0);
+  }
+
+  private Optional<Long> speedKbps(ConnectPoint port) {
+    return Optional.ofNullable(topology.ports().get(port)).map(Port::speedKbps).filter(kbps -> kbps > 0);
   }
 
   /** Returns the weight that a user has set, or 1. */

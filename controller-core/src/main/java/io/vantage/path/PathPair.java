@@ -1,5 +1,6 @@
 package io.vantage.path;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import java.util.Collections;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.List;
  *
  * @param primary the better path
  */
+@PublicApi
 public record PathPair(Path primary, Path backup) {
   /** How disjoint the two paths are. */
   public enum Disjoint {

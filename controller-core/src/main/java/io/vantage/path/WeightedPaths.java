@@ -1,5 +1,6 @@
 package io.vantage.path;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * new WeightedPaths(context.network(), Metric.LATENCY).shortest(from, to, 3)
  * }</pre>
  */
+@PublicApi
 public final class WeightedPaths {
   private final Mesh mesh;
 

@@ -209,7 +209,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     apps.start();
     for (App app : inOrder) {
       try {
-        apps.start(app, Apps.Isolation.NONE);
+        apps.startBuiltIn(app);
       } catch (AppFailedException e) {
         LOG.error("{}", e.getMessage(), e);
       }

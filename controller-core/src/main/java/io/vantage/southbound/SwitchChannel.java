@@ -159,6 +159,12 @@ public interface SwitchChannel {
 
   CompletableFuture<List<FlowCounters>> flowStatistics();
 
+  /** Requests the rules of one table. */
+  default CompletableFuture<List<FlowCounters>> flowStatistics(int table) {
+    return flowStatistics()
+        .thenApply(all -> all.stream().filter(each -> each.rule().table() == table).toList());
+  }
+
   CompletableFuture<List<PortCounters>> portStatistics();
 
   /** Requests the counters of all flow tables. */

@@ -27,6 +27,9 @@ public enum AppStage {
   /** A register has one bit for each app. */
   public static final int MAX_APPS = Integer.SIZE;
 
+  /** The tables of apps from this one on are visited by {@link #VERDICT}. */
+  public static final int FIRST_YIELDING = FIRST_OWN + MAX_APPS - 2;
+
   /** The first table that an app's rule can go to, for a pipeline of the app's own. */
   public static final int FIRST_OF_PIPELINES = 60;
 
@@ -43,6 +46,11 @@ public enum AppStage {
   /** Returns whether a table is one of those that are given to single apps. */
   public static boolean isOwn(int table) {
     return table >= FIRST_OWN && table < FIRST_OWN + MAX_APPS;
+  }
+
+  /** Returns whether a table is for an app that sees only the packets which the others leave. */
+  public static boolean yields(int table) {
+    return isOwn(table) && table >= FIRST_YIELDING;
   }
 
   /** Returns whether a table is one of these constants. */

@@ -1,11 +1,13 @@
 package io.vantage.model.rule;
 
+import io.vantage.annotation.PublicApi;
 /**
  * Says why a flow rule exists. Lists and traces show it, and switches never get it.
  *
  * @param text a phrase such as "path to 00:00:00:00:00:02", or an empty string. Lists replace the
  *     MAC addresses of hosts by their names. It is cut after {@link #MAX_LENGTH} characters
  */
+@PublicApi
 public record Purpose(Kind kind, String text) {
   public static final int MAX_LENGTH = 200;
   public static final Purpose NONE = requested("");

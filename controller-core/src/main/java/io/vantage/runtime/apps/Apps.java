@@ -177,6 +177,12 @@ public final class Apps implements AutoCloseable {
     composer.update();
   }
 
+  /** Starts a built-in app. */
+  public void startBuiltIn(App app) {
+    boolean isOrdinary = app instanceof InternalApp internal && internal.isOrdinary();
+    start(app, isOrdinary ? Isolation.OWN_THREAD : Isolation.NONE);
+  }
+
   private void requireOpen(AppRuntime next) {
     if (closed) {
       throw new AppFailedException(next.name, "cannot start because the replica is stopping");

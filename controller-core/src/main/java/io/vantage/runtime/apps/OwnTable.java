@@ -1,5 +1,6 @@
 package io.vantage.runtime.apps;
 
+import io.vantage.model.layout.AppStage;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.network.AppTables;
 import io.vantage.network.Network;
@@ -17,6 +18,7 @@ final class OwnTable {
 
   private final Network network;
   private final String app;
+  private final boolean yields;
   private final Predicate<String> runs;
   private volatile Optional<Integer> number = Optional.empty();
 
@@ -25,7 +27,8 @@ final class OwnTable {
 
   private int waiting;
 
-  OwnTable(Network network, String app, Predicate<String> runs) {
+  OwnTable(Network network, String app, boolean yields, Predicate<String> runs) {
+    this.yields = yields;
     this.network = network;
     this.app = app;
     this.runs = runs;
@@ -34,7 +37,7 @@ final class OwnTable {
   /** Returns the table, unless the app has none yet. */
   Optional<Integer> number() {
     if (number.isEmpty()) {
-      number = AppTables.of(network.view(), app);
+      number = AppTables.of(network.view(), app).filter(table -> AppStage.yields(table) == yields);
     }
     return number;
   }
@@ -44,7 +47,7 @@ final class OwnTable {
     CompletableFuture<Integer> earlier =
         latest
             .filter(each -> !each.isCompletedExceptionally())
-            .orElseGet(() -> AppTables.claim(network, app, runs));
+            .orElseGet(() -> AppTables.claim(network, app, yields, runs));
     waiting = earlier.isDone() ? 0 : waiting + 1;
     if (waiting > MAX_WAITING) {
       return CompletableFuture.failedFuture(

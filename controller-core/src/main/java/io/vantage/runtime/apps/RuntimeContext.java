@@ -346,6 +346,18 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Counters<FlowCounters>> ownFlowCounters(DatapathId dpid) {
+    return readCounters(
+        dpid,
+        channel ->
+            app.table
+                .number()
+                .map(channel::flowStatistics)
+                .orElse(CompletableFuture.completedFuture(List.of()))
+                .thenApply(all -> all.stream().filter(each -> each.isFullyDecoded() && !each.rule().isTableMiss()).toList()));
+  }
+
+  @Override
   public CompletableFuture<Counters<TableCounters>> tableCounters(DatapathId dpid) {
     return readCounters(dpid, SwitchChannel::tableStatistics);
   }

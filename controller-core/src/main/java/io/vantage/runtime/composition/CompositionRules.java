@@ -69,6 +69,8 @@ public record CompositionRules(
       return Layer.ENTRY;
     } else if (rule.table() == AppStage.NEXT_APP.number() && rule.priority() > 0) {
       return rule.priority() < FIRST_VISIT_PRIORITY ? Layer.SHARING : Layer.VISITS;
+    } else if (rule.table() == AppStage.VERDICT.number() && rule.match().get(VISITED).isPresent()) {
+      return Layer.VISITS;
     }
     return rule.table() == AppStage.REQUESTS.number() && rule.drops()
         ? Layer.EXCEPTIONS_TO_REQUESTS
@@ -135,9 +137,11 @@ public record CompositionRules(
     List<FlowRule.Builder> visits = new ArrayList<>();
     for (int table : tables) {
       visits.add(rule(AppStage.NEXT_APP, 0, "on to the next app").table(table).allow());
+      FlowKey visit = visitKey(dpid, table, tables.indexOf(table));
       visits.add(
-          rule(AppStage.NEXT_APP, visitPriority(tables.indexOf(table)), "on to the next app")
-              .match(notVisited(table))
+          rule(AppStage.NEXT_APP, visit.priority(), "on to the next app")
+              .table(visit.table())
+              .match(visit.match())
               .actions(Composition.mark(VISITED, table), new Action.Resubmit(table)));
     }
     visits.add(
@@ -149,8 +153,12 @@ public record CompositionRules(
     return FIRST_VISIT_PRIORITY + 2 * rank;
   }
 
-  private static Match notVisited(int table) {
-    return Match.of(VISITED.is(0, AppStage.bit(table)));
+  /** An app that yields is visited only if the verdict would leave the packet to built-in apps. */
+  private static FlowKey visitKey(DatapathId dpid, int table, int rank) {
+    Match notVisited = Match.of(VISITED.is(0, AppStage.bit(table)));
+    return AppStage.yields(table)
+        ? new FlowKey(dpid, AppStage.VERDICT.number(), 1 + table - AppStage.FIRST_YIELDING, notVisited)
+        : new FlowKey(dpid, AppStage.NEXT_APP.number(), visitPriority(rank), notVisited);
   }
 
   /**
@@ -162,14 +170,14 @@ public record CompositionRules(
         rule(AppStage.DEFER, 0, "the other apps come first")
             .actions(Flag.DEFERRED.set(true), Flag.CLAIMED.set(false), resubmit(AppStage.NEXT_APP))
             .gotoTable(AppStage.WINNER.number()),
-        rule(AppStage.VERDICT, 4, "an app drops it").match(Flag.DROPPED.is(true)).actions(exit),
-        rule(AppStage.VERDICT, 3, "a handler forwards it")
+        rule(AppStage.VERDICT, 14, "an app drops it").match(Flag.DROPPED.is(true)).actions(exit),
+        rule(AppStage.VERDICT, 13, "a handler forwards it")
             .match(Flag.CLAIMED.is(true))
             .actions(new Action.Output(PortNumbers.CONTROLLER), exit),
-        rule(AppStage.VERDICT, 2, "a rule forwards it")
+        rule(AppStage.VERDICT, 12, "a rule forwards it")
             .match(Flag.DEFERRED.is(true))
             .actions(set(STATE, Flag.WON.bit()), set(VISITED, 0)),
-        rule(AppStage.VERDICT, 1, "a table-miss rule drops it").match(Flag.MISSED.is(true)).drop(),
+        rule(AppStage.VERDICT, 11, "a table-miss rule drops it").match(Flag.MISSED.is(true)).drop(),
         rule(AppStage.VERDICT, 0, "no app drops or forwards it")
             .actions(set(STATE, 0), set(VISITED, 0), new Action.Resubmit(Stage.SOURCES.ordinal())),
         rule(AppStage.WINNER, 1, "this rule wins").match(Flag.WON.is(true)).actions(set(STATE, 0)),
@@ -285,12 +293,7 @@ public record CompositionRules(
     boolean isVisited =
         IntStream.range(0, AppStage.MAX_APPS)
             .mapToObj(
-                rank ->
-                    new FlowKey(
-                        dpid,
-                        AppStage.NEXT_APP.number(),
-                        visitPriority(rank),
-                        notVisited(rule.table())))
+                rank -> visitKey(dpid, rule.table(), rank))
             .anyMatch(isAdded);
     if (!isVisited || view.flow(Composition.sharedKey(dpid)).isEmpty()) {
       return isVisited;

@@ -73,7 +73,7 @@ public final class Conflicts {
     // The built-in apps with the lowest priorities are meant to get only what nobody else forwards.
     Map<String, List<FlowRule>> byOwner =
         rules.stream()
-            .filter(Composition::forwards)
+            .filter(rule -> Composition.forwards(rule) && !AppStage.yields(rule.table()))
             .filter(
                 rule ->
                     AppStage.isOwn(rule.table())

@@ -371,6 +371,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   @Override
+  public CompletableFuture<List<FlowCounters>> flowStatistics(int table) {
+    return statistics(MultipartType.flowsOf(table), dpid());
+  }
+
+  @Override
   public CompletableFuture<List<PortCounters>> portStatistics() {
     return statistics(MultipartType.PORT_COUNTERS, dpid())
         .thenApply(

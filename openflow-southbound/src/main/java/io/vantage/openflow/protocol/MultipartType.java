@@ -24,19 +24,19 @@ import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731
 
 /**
  * A type of multipart message, with its encoding (OpenFlow 1.3, section A.3.5, and 1.0, section
- * 5.3.5). Requests always ask for all items. Fields that Vantage does not read are written as 0.
+ * 5.3.5). Requests ask for all items, or for the rules of one table. Fields that Vantage does not read are written as 0.
  *
  * @param number the type number in both versions. OpenFlow 1.0 lacks groups, meters and port
  *     descriptions.
- * @param all the wildcard for all ports, groups or meters in a request, or 0 if the request has
- *     none
+ * @param all the table, or the wildcard for all ports, groups or meters in a request. It is 0 if the request has neither
  * @param <T> an item of the reply
  */
 public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> writer) {
+  private static final int ALL_TABLES = 0xff;
+
   public static final MultipartType<SwitchDescription> DESCRIPTION =
       new MultipartType<>(0, 0, MultipartType::descriptions, MultipartType::write);
-  public static final MultipartType<FlowCounters> FLOWS =
-      new MultipartType<>(1, 0, itemByItem(MultipartType::flow), MultipartType::write);
+  public static final MultipartType<FlowCounters> FLOWS = flowsOf(ALL_TABLES);
 
   public static final MultipartType<TableCounters> TABLES =
       new MultipartType<>(3, 0, itemByItem(MultipartType::table), MultipartType::write);
@@ -56,8 +56,6 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
           MultipartType::ports,
           (status, version, out) -> Setup.write(status.port(), version, out));
 
-  private static final int ALL_TABLES = 0xff;
-
   /** No more items are added to a part of a reply once the part has this length. */
   private static final int FULL_PART_BYTES = 60_000;
 
@@ -73,6 +71,17 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /** The maximum number of unsupported fields or actions that are listed for a rule. */
   private static final int MAX_UNKNOWN = 4;
+
+  /** Returns the type that lists the rules of a table. */
+  public static MultipartType<FlowCounters> flowsOf(int table) {
+    return new MultipartType<>(1, table, itemByItem(MultipartType::flow), MultipartType::write);
+  }
+
+  /** Returns whether a request for {@link #FLOWS} in OpenFlow 1.3 covers the table of a rule. */
+  public static boolean asksFor(ByteBuf request, FlowRule rule) {
+    int table = request.getUnsignedByte(request.readerIndex() + HEADER_BYTES);
+    return table == ALL_TABLES || table == rule.table();
+  }
 
   /** Reads all items of a reply. */
   interface Reader<T> {
@@ -92,11 +101,11 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   public void writeRequest(OpenFlowVersion version, int xid, ByteBuf out) {
     boolean v10 = version == OpenFlowVersion.OF_1_0;
     int start = begin(version, MessageType.MULTIPART_REQUEST, xid, out);
-    if (this == FLOWS && v10) {
+    if (number == FLOWS.number && v10) {
       Match10.write(Match.ANY, out);
-      out.writeByte(ALL_TABLES).writeByte(0).writeShort(PortNumbers10.toWire(PortNumbers.ANY));
-    } else if (this == FLOWS) {
-      out.writeInt(ALL_TABLES << 24).writeInt(PortNumbers.ANY).writeInt(PortNumbers.ANY);
+      out.writeByte(all).writeByte(0).writeShort(PortNumbers10.toWire(PortNumbers.ANY));
+    } else if (number == FLOWS.number) {
+      out.writeInt(all << 24).writeInt(PortNumbers.ANY).writeInt(PortNumbers.ANY);
       Oxm.write(Match.ANY, out.writeZero(20));
     } else if (all != 0 && v10) {
       out.writeShort(all).writeZero(6);

@@ -1,5 +1,6 @@
 package io.vantage.server.admin;
 
+import io.vantage.northbound.App;
 import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
@@ -192,7 +193,7 @@ public record FlowRules(
 
   private int claimTable(String app) {
     return Await.result(
-        AppTables.claim(state.network(), app, apps.local::runs),
+        AppTables.claim(state.network(), app, apps.local.instanceOf(app).filter(App::yieldsToOthers).isPresent(), apps.local::runs),
         Network.VIEW_TIMEOUT,
         "the app has not got its flow table in time");
   }

@@ -60,7 +60,7 @@ final class AppLauncher {
 
   private Instance startBuiltIn(String name) {
     if (!alreadyRunning.remove(name)) {
-      apps.start(BuiltInApps.create(name), Apps.Isolation.NONE);
+      apps.startBuiltIn(BuiltInApps.create(name));
     }
     App started = apps.instanceOf(name).orElseThrow();
     return () -> apps.stop(started);

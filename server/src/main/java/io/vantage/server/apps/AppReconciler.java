@@ -360,14 +360,15 @@ final class AppReconciler implements AutoCloseable {
    * cluster has stopped for misbehaving keeps its rules, like one that has crashed.
    */
   private void removeRulesIfStopped(String name, DesiredApp desired) {
+    boolean isOrdinary = !desired.isBuiltIn() || BuiltInApps.create(name).isOrdinary();
     if (desired.run() || statusOf(name).filter(now -> now.state() != State.STOPPED).isPresent()) {
       cleanChecks.setCount(name, 0);
-    } else if ((BuiltInApps.isForwarder(name) || !desired.isBuiltIn())
+    } else if ((BuiltInApps.isForwarder(name) || isOrdinary)
         && desired.reason().isEmpty()
         && cleanChecks.count(name) < CLEAN_CHECKS) {
       List<NetworkCommand> removals = removalOfRules(view, name);
       removals.forEach(network::submit);
-      if (!desired.isBuiltIn()) {
+      if (isOrdinary) {
         apps.removeEphemeralRules(name);
       }
       cleanChecks.setCount(name, removals.isEmpty() ? cleanChecks.count(name) + 1 : 0);

@@ -1,5 +1,6 @@
 package io.vantage.server.cli;
 
+import io.vantage.server.cli.apps.TrafficCommands;
 import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import io.vantage.server.cli.apps.AppCommands;
@@ -131,6 +132,7 @@ final class CommandCatalog {
               AppCommands.class,
               IntentCommands.class,
               RouteCommands.class,
+ TrafficCommands.class,
               PolicyCommands.class);
       case OPERATIONS ->
           List.of(

@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import io.vantage.server.api.apps.TrafficApi;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
@@ -189,6 +190,7 @@ public final class RestServer implements AutoCloseable {
         "routes",
         RouteApi.class,
         new RouteResource(state.network(), apps, admin.access, admin.hosts));
+    router.add("traffic", TrafficApi.class, new TrafficResource(apps));
     router.add("trace", TraceApi.class, new TraceResource(admin));
     router.add("capture", CaptureApi.class, admin.capture);
     router.add("alarms", AlarmApi.class, admin.alarms::list);

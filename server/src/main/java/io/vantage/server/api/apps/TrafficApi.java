@@ -1,0 +1,24 @@
+package io.vantage.server.api.apps;
+
+import java.util.Optional;
+import java.util.List;
+import io.vantage.model.DatapathId;
+import io.vantage.server.api.schema.Route;
+import io.vantage.server.api.schema.Description;
+/** The operations for the app "traffic-engineering". */
+@Description("Large flows of the app 'traffic-engineering'.")
+public interface TrafficApi {
+  @Description("One direction of a TCP or UDP connection that sends much.")
+  record LargeFlowResponse(
+      @Description("tcp or udp.") String protocol,
+      @Description("Address and port of the sender.") String from,
+      @Description("Address and port of the receiver.") String to,
+      @Description("Measured rate in Mbit/s, accurate to a fifth.") double mbps,
+      @Description("Its switches, or empty if the app does not steer it.") List<DatapathId> path,
+      @Description("Why it has this path.") String reason) {}
+
+  @Route(value = "GET large-flows", notes = "The list is empty while the app does not run.")
+  @Description("Lists the large flows that the app traffic-engineering has found")
+  List<LargeFlowResponse> listLargeFlows(
+      @Description("The name of your own variant of that app.") Optional<String> app);
+}
