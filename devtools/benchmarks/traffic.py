@@ -129,7 +129,7 @@ def traffic(controller: Vantage, seconds: float, spec: str, pattern: str) -> Fig
     results: dict[str, list[float]] = collections.defaultdict(list)
 
     def paths() -> dict[str, list[str]]:
-        return {flow["from"]: flow["path"] for flow in json.loads(controller.call("/api/v1/large-flows"))["largeFlows"]}
+        return {flow["from"]: flow["path"] for flow in json.loads(controller.call("/api/v1/traffic"))["traffic"]}
 
     def set_app(state: str) -> None:
         controller.call(f"{APP}/state", "PUT", json.dumps({"state": state}).encode())

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -117,7 +118,7 @@ def test_should_never_open_an_installed_firewall(net: RealNetwork, tmp_path: Pat
     with contextlib.ExitStack() as cleanup:
         cleanup.callback(command, "app", "remove", "firewall")
         script.write_text(FIREWALL)
-        assert "running python on r1, r2, r3" in command("app", "install", script)
+        assert re.search(r"running python-\w{7} on r1, r2, r3", command("app", "install", script))
         assert net.request("GET", "apps/firewall")["description"] == "Keeps h1 from h3."
         assert behaviours.is_blocked(net, 80)
         echoes = h3.cmd("nstat -az IcmpInEchos").split()[2]

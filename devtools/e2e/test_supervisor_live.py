@@ -36,7 +36,7 @@ MISTAKES = {
     "hangs": "app.every(1)(lambda: time.sleep(1000))",
     "spins": "app.every(1)(lambda: sum(range(10**12)))",
     "leaks": "kept = []\napp.every(0.1)(lambda: kept.append(b'x' * 10**7))",
-    "forks": "subprocess.Popen('sleep 1717 & sleep 1717', shell=True)",
+    "forks": "subprocess.Popen('sleep 1717 & setsid sleep 1717', shell=True)",
 }
 """The line that makes each app misbehave, by the app's name."""
 
@@ -97,6 +97,7 @@ def test_should_keep_the_last_good_version_of_a_project_and_roll_back(tmp_path: 
         command("cluster", "restart", replica)
     assert ask("wall", "list") == "two"
 
+    assert "copy stands by" in command("app", "list")
     command("app", "rollback", "wall")
     assert ask("wall", "list") == "one"
     files = Path(os.readlink(f"/proc/{copies('wall')[0]}/cwd")).parent
@@ -105,7 +106,7 @@ def test_should_keep_the_last_good_version_of_a_project_and_roll_back(tmp_path: 
     eventually(lambda: not files.exists() and not list(files.parents[1].glob("*.jar")), "the removal of all files")
 
 
-def test_should_replace_only_the_rules_from_settings_that_changed_while_no_copy_ran(tmp_path: Path) -> None:
+def test_should_keep_the_rules_from_run_time_through_refused_upgrades_and_new_settings(tmp_path: Path) -> None:
     body = f"""assert not os.path.exists("{tmp_path}/broken")
 app.on_switch(lambda switch: app.add_flow(switch, f"udp,udp_dst={{app.settings['port']}}", "drop"))
 app.route("GET", "block")(lambda request: app.add_flow(1, "udp,udp_dst=7", "drop"))"""
@@ -116,6 +117,10 @@ app.route("GET", "block")(lambda request: app.add_flow(1, "udp,udp_dst=7", "drop
     with network(topology("single,2"), 3):
         command("app", "install", write_app(tmp_path, "guard", body, "{'port': 80}"))
         ask("guard", "block")
+        for handler in "on_start", "on_switch":
+            mistake = f"app.{handler}(lambda *_: (app.add_flow(1, 'udp,udp_dst=9', 'drop'), os._exit(3)))"
+            assert "refused" in command("app", "install", write_app(tmp_path, "guard", mistake), check=False)
+            eventually(lambda: ports() == [7, 80] and "guard" not in alarms(), "the rules of the good version")
         (tmp_path / "broken").touch()
         first, *others = copies("guard")
         for pid in others:
@@ -129,6 +134,8 @@ app.route("GET", "block")(lambda request: app.add_flow(1, "udp,udp_dst=7", "drop
 
         eventually(lambda: ports() == [7, 81], "the new rules")
         eventually(lambda: "guard" not in alarms(), "the end of the alarms")
+        assert "guard runs, but has failed" in command("app", "settings", "guard", "port=70000")
+        assert ports() == [7, 81]
 
 
 def test_should_pass_no_packet_of_a_handler_that_fails_closed(tmp_path: Path) -> None:
@@ -139,7 +146,8 @@ def guard(packet):
         packet.drop()
     if os.path.exists("{tmp_path}/hang"):
         os.remove("{tmp_path}/hang")
-        time.sleep(1000)"""
+        time.sleep(1000)
+app.on_packet_in("udp,udp_dst=7", fail_closed=True)(lambda packet: packet.udp_dst == 7 and packet.drop())"""
     with network(topology("ring,3"), 3) as mininet, contextlib.ExitStack() as cleanup:
         h1, h3 = mininet["h1"], mininet["h3"]
 
@@ -154,11 +162,17 @@ def guard(packet):
         before = echoes()
         cleanup.callback(h1.popen(["ping", "-q", "-i0.01", "-w600", "10.0.0.3"]).kill)
         eventually(reaches_h2, "an allowed ping")
+        for port in 7, 8:  # These datagrams need fragments.
+            h1.cmd(f"head -c 3000 /dev/zero >/dev/udp/10.0.0.3/{port}")
+        eventually(lambda: h3.cmd("nstat -az UdpNoPorts").split()[2] != "0", "the allowed datagram")
 
         (tmp_path / "hang").touch()
         eventually(lambda: not reaches_h2(), "the hang")
         eventually(reaches_h2, "the replacement of the copy that hangs")
         command("app", "install", write_app(tmp_path, "guard", body + "\n# version 2"))
+        without_handler = write_app(tmp_path, "guard", "app.on_start(lambda: (time.sleep(1), 1 / 0))")
+        assert "refused" in command("app", "install", without_handler, check=False)
+        eventually(reaches_h2, "the return of the good version")
         (tmp_path / "broken").touch()
         for pid in copies("guard"):
             os.kill(pid, signal.SIGKILL)
@@ -170,7 +184,7 @@ def guard(packet):
         assert not reaches_h2()
         (tmp_path / "broken").unlink()
         eventually(reaches_h2, "the return of the app")
-        assert echoes() == before
+        assert echoes() == before and h3.cmd("nstat -az UdpNoPorts").split()[2] == "1"
 
         command("app", "stop", "guard")
         eventually(lambda: echoes() != before, "pings after the app has been stopped")

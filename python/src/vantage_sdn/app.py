@@ -317,6 +317,9 @@ class App(Client, Handlers):
         self.settings.update({key: stored.get(key, default) for key, default in self._options["settings"].items()})
         return self.settings != before
 
+    def _has_started(self) -> None:
+        """Is called when the handlers have seen the network, before anything of an earlier run is removed."""
+
     def _current_run(self) -> Run:
         return Run()
 
@@ -327,7 +330,6 @@ class App(Client, Handlers):
             self._leftovers = Leftovers(self, self._current_run(), is_takeover=self._options["standby"])
         await self._call_start_handlers()
         if self._leftovers:
-            self._leftovers.begin()
             for change in self._changes_before_start:
                 self._call(change)
         self._read_topology(again=True)
@@ -351,7 +353,6 @@ class App(Client, Handlers):
         failures = self._failures
         if self._leftovers:
             self._leftovers.add_derived(self._current_run())
-            self._leftovers.begin()
         self._read_topology(again=True)
         self._remove_leftovers(failures)
 
@@ -367,6 +368,7 @@ class App(Client, Handlers):
                 lambda task: None if task.cancelled() else self._remove_leftovers(failures_before)
             )
             return
+        self._has_started()
         if self._leftovers and not self._leftovers.are_held:
             if self._failures == failures_before:
                 connected = [each["id"] for each in self._topology["switch"].items() if each["connected"]]

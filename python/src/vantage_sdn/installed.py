@@ -13,6 +13,7 @@ import json
 import math
 import os
 import runpy
+import secrets
 import subprocess
 import sys
 import time
@@ -32,7 +33,7 @@ TOKEN = os.environ["VANTAGE_TOKEN"].encode()
 REPORTS = os.dup(1)
 
 START_SECONDS = 300
-"""The time for the script to reach `app.run()`, and again for its `on_start` handlers."""
+"""The time for the script to reach `app.run()`, for its `on_start` handlers, and for any async event handler."""
 HANDLER_SECONDS = 15
 """How long a handler may overrun its deadline. One request of it may take ten seconds."""
 NICENESS = 10
@@ -55,6 +56,7 @@ class InstalledApp(vantage_sdn.App):
         self._next_report = 0.0
         self._last_packet: Packet | None = None
         self._unanswered_since = 0.0
+        self._task_times: dict[asyncio.Future[Any], float] = {}
 
     async def serve(self) -> None:
         watchdog = asyncio.ensure_future(self._report_forever())
@@ -67,11 +69,12 @@ class InstalledApp(vantage_sdn.App):
         while True:
             self._report()
             await asyncio.sleep(1)
+            self._task_times = {task: self._task_times.get(task, time.monotonic()) for task in self._event_tasks}
+            if any(time.monotonic() - began > START_SECONDS for began in self._task_times.values()):
+                end_with_tasks(f"an async handler has not returned for {START_SECONDS} s")
             is_awaited = self._last_packet and not self._last_packet.settled
             if is_awaited and time.monotonic() - self._unanswered_since > self._timeout:
-                for task in asyncio.all_tasks():
-                    task.print_stack()
-                end(f"its async handlers have answered no packet for {self._timeout} s")
+                end_with_tasks(f"its async handlers have answered no packet for {self._timeout} s")
 
     def _report(self, phase: str = "") -> None:
         self._phase = max(self._phase, phase or self._phase, key=["STARTING", "READY", "PROVEN"].index)
@@ -101,7 +104,7 @@ class InstalledApp(vantage_sdn.App):
         self._timeout = START_SECONDS
         self._report("READY")
         too_late = f"on_start has not returned within {START_SECONDS} s"
-        alarm = asyncio.get_running_loop().call_later(START_SECONDS, end, too_late)
+        alarm = asyncio.get_running_loop().call_later(START_SECONDS, end_with_tasks, too_late)
         try:
             await super()._call_start_handlers()
         finally:
@@ -109,8 +112,7 @@ class InstalledApp(vantage_sdn.App):
             self._timeout = self._handler_timeout
             self._report()
 
-    async def _take_over(self) -> None:
-        await super()._take_over()
+    def _has_started(self) -> None:
         self._report("PROVEN")
 
     def _current_run(self) -> Run:
@@ -128,6 +130,12 @@ def end(reason: str) -> NoReturn:
     os._exit(1)
 
 
+def end_with_tasks(reason: str) -> NoReturn:
+    for task in asyncio.all_tasks():
+        task.print_stack()
+    end(reason)
+
+
 def isolate() -> None:
     """Lets this process and its children yield to the replica, and end with it."""
     os.dup2(2, 1)
@@ -138,8 +146,13 @@ def isolate() -> None:
         with contextlib.suppress(OSError):
             Path("/proc/self", setting).write_text(str(value))
     # A process of its own waits for the end of the input, because a thread would die or hang with the app.
-    kill_group = ["sh", "-c", "trap '' HUP INT TERM\nread _\nkill -KILL 0", "vantage-app"]
-    subprocess.Popen(kill_group, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    # A variable marks the children that leave the process group.
+    mark = secrets.token_hex(8)
+    script = f"""trap '' HUP INT TERM
+        read _
+        kill -KILL $(grep -lsz VANTAGE_COPY={mark} /proc/[0-9]*/environ | cut -d/ -f3) 0"""
+    subprocess.Popen(["sh", "-c", script, "vantage-app"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    os.environ["VANTAGE_COPY"] = mark
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
 
 

@@ -10,7 +10,7 @@ import contextlib
 import hashlib
 import json
 import threading
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import NamedTuple
 from urllib.parse import quote
 
@@ -65,35 +65,43 @@ class Leftovers:
         self._ephemeral: dict[str, Json] = {}
         self._derived_ephemeral: dict[str, Json] = {}
         self._state = client.map("vantage-run")
-        self._recorded: Json = {"complete": "", "settings": "", **self._state.copy()}
-        self._derived = {each for key, text in self._recorded.items() if key.isdigit() for each in text.split()}
-        self._saved = set(self._derived)
+        self._recorded: Json = {"complete": "", "next": None, "settings": "", **self._state.copy()}
+        self._derived = self._load("derived")
         self._derived_limit = _DIGESTS_PER_ENTRY
         self.are_held = False
         """Whether the leftovers must stay, because a handler has failed."""
-        self._replaces_all = not is_takeover or self._recorded["complete"] != run.version
-        if self._replaces_all:
+        if not is_takeover or self._recorded["complete"] != run.version or self._recorded["next"] == run.version:
             self._rules, self._paths = self._read()
-        elif self._recorded["settings"] != run.settings:
+            self._begin_version()
+        elif self._recorded["next"] is not None:  # That version has been refused, so what it has added must go.
+            before = self._load("before")
+            self._add(lambda digest: digest not in before)
+        if self._recorded["settings"] != run.settings:
             self.add_derived(run)
+
+    def _begin_version(self) -> None:
+        """Records that the rules are a mixture until `remove` has finished, in case another copy must go on."""
+        is_upgrade = self._recorded["complete"] not in ("", self._run.version)
+        if is_upgrade and self._recorded["next"] is None:
+            self._store("before", map(_digest, (*self._rules, *self._paths)))
+        if is_upgrade or self.are_left():
+            self._record("next", self._run.version)
 
     def _read(self) -> tuple[dict[str, Json], set[str]]:
         return {_key(rule): rule for rule in _stored(self._client, "flows")}, set(paths_of(self._client))
 
+    def _add(self, is_left_over: Callable[[str], bool]) -> None:
+        rules, paths = self._read()
+        self._rules.update((key, rule) for key, rule in rules.items() if is_left_over(_digest(key)))
+        self._paths.update(path for path in paths if is_left_over(_digest(path)))
+
     def add_derived(self, run: Run) -> None:
         """Lets the derived items count as leftovers, because the settings have changed."""
         with self._lock:
-            rules, paths = self._read()
-            self._rules.update((key, rule) for key, rule in rules.items() if _digest(key) in self._derived)
-            self._paths.update(path for path in paths if _digest(path) in self._derived)
+            self._add(self._derived.__contains__)
             self._ephemeral.update(self._derived_ephemeral)
             self._run, self.are_held = run, False
-
-    def begin(self) -> None:
-        """Records that the rules are a mixture until `remove` has finished, in case another copy must go on."""
-        if self._replaces_all and self.are_left():
-            self._record("complete", None)
-        if self._run.settings and self._recorded["settings"] != self._run.settings:
+        if run.settings:
             self._record("settings", None)
 
     def _record(self, key: str, value: str | None) -> None:
@@ -101,6 +109,14 @@ class Leftovers:
         if value != self._recorded.get(key, ""):
             self._state[key] = value
             self._recorded[key] = value
+
+    def _load(self, kind: str) -> set[str]:
+        return {each for key, text in self._recorded.items() if key.startswith(kind) for each in text.split()}
+
+    def _store(self, kind: str, digests: Iterable[str]) -> None:
+        ordered = sorted(digests)
+        for first in range(0, max(len(ordered), len(self._load(kind))), _DIGESTS_PER_ENTRY):
+            self._record(f"{kind}-{first}", " ".join(ordered[first : first + _DIGESTS_PER_ENTRY]))
 
     def are_left(self) -> bool:
         return bool(self._rules or self._paths or self._ephemeral)
@@ -133,12 +149,9 @@ class Leftovers:
                 rules, paths = self._read()
                 self._derived &= {_digest(name) for name in (*rules, *paths)}
                 self._derived_limit = max(_DIGESTS_PER_ENTRY, 2 * len(self._derived))
-            if not self._run.settings or self._derived == self._saved:
-                return
-            digests = sorted(self._derived)
-        for number, first in enumerate(range(0, max(len(digests), len(self._saved)), _DIGESTS_PER_ENTRY)):
-            self._record(str(number), " ".join(digests[first : first + _DIGESTS_PER_ENTRY]))
-        self._saved = set(digests)
+            digests = list(self._derived)
+        if self._run.settings:
+            self._store("derived", digests)
 
     def remove(self, switches: Iterable[str]) -> None:
         """Removes the intents and ephemeral rules, and the other leftovers of some switches."""
@@ -159,6 +172,7 @@ class Leftovers:
                 self.keep(path, [])
         self.save()
         if not self.are_left():
-            self._replaces_all = False
             self._record("complete", self._run.version)
+            self._record("next", None)
+            self._store("before", [])
             self._record("settings", self._run.settings)

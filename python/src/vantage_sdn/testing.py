@@ -69,6 +69,7 @@ def _is_idle(app: App) -> bool:
 def load(file: str | Path) -> App:
     """Executes a script with fresh variables, and returns the app on which it calls `run`. The app is not started."""
     found: list[App] = []
+    file = Path(file, "main.py") if Path(file).is_dir() else file
     with mock.patch.object(App, "run", lambda app: found.append(app)), mock.patch.object(sys, "argv", [str(file)]):
         with mock.patch.object(sys, "path", [str(Path(file).resolve().parent), *sys.path]):
             runpy.run_path(str(file), run_name="__main__")
@@ -83,11 +84,13 @@ class Network(Client):
     Only one network can exist at a time. Meanwhile, every `Client` and `App` of this process talks to it.
 
     Host hK has the IP address 10.0.0.K and the MAC address K, as with `mn --mac`. An exception in a handler, or a
-    message that Vantage refuses, is raised by the next call here, or at the end of the block.
+    message that Vantage refuses, is raised by the next call here, or at the end of the block. Maps belong to a name, so
+    read those of an app with `Client("its-name").map(...)`.
 
     Args:
         topology: `single,3`, `linear,4`, `ring,4`, `tree,2,2`, `fattree,4`, `torus,3,3`, `internet2` or a GraphML file.
         apps: the apps to test, or their files as for `load`. They run when the block begins, and all links are known.
+            A folder with a `main.py` is the working directory meanwhile, as for an installed app.
         built_in: built-in apps to run beside them, such as `forwarding`.
     """
 
@@ -122,6 +125,10 @@ class Network(Client):
 
     def start(self, app: App | str | Path) -> Callable[[], None]:
         """Starts one more app, on its own thread. Returns a function that stops it before the end of the block."""
+        if not isinstance(app, App) and Path(app).is_dir():
+            app = Path(app).resolve()
+            self._closing.callback(os.chdir, Path.cwd())
+            os.chdir(app)
         loaded = app if isinstance(app, App) else load(app)
         loaded._on_failure = self._failures.append
         self._closing.callback(loaded.stop)

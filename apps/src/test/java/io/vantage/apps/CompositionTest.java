@@ -406,12 +406,12 @@ class CompositionTest {
   @Test
   void shouldReuseTheTablesOfAppsThatHaveGoneAndSayWhenAllAreTaken() {
     List<Scripted> apps =
-        IntStream.rangeClosed(0, AppStage.MAX_APPS)
+        IntStream.rangeClosed(0, AppStage.FIRST_YIELDING - AppStage.FIRST_OWN)
             .mapToObj(i -> start("app" + i, "udp,actions=count"))
             .toList();
-    assertThat(errors).singleElement().asString().contains("no flow table is free for app32");
+    assertThat(errors).singleElement().asString().contains("no flow table is free for app30");
     assertThat(send(7)).containsExactly(RECEIVER);
-    assertThat(counted("app0")).isEqualTo(counted("app31")).isEqualTo(1);
+    assertThat(counted("app0")).isEqualTo(counted("app29")).isEqualTo(1);
 
     fabric.stop(apps.get(3));
     fabric.advance(Duration.ofSeconds(1));

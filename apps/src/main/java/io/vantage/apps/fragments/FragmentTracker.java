@@ -1,6 +1,6 @@
 package io.vantage.apps.fragments;
 
-import io.vantage.apps.policy.FragmentLabel;
+import io.vantage.model.packet.FragmentLabel;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;

@@ -2,7 +2,7 @@ package io.vantage.apps.fragments;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.acl.Acl;
-import io.vantage.apps.policy.FragmentLabel;
+import io.vantage.model.packet.FragmentLabel;
 import io.vantage.apps.policy.FragmentRules;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.portsecurity.PortSecurity;
@@ -88,14 +88,14 @@ public final class Fragments implements InternalApp {
 
   /**
    * Policies bring their own fragment rules. The other checks of the firewall and of port security
-   * need none, and neither do the requests of apps.
+   * need none, and neither do the requests of built-in apps.
    */
   private static boolean isCovered(FlowRule rule) {
     return !RuleList.isPolicyRule(rule)
         && !rule.owner().equals(Acl.NAME)
         && !rule.owner().equals(PortSecurity.NAME)
         && !AppStage.combines(rule.table())
-        && rule.cookie() != PacketKind.REQUEST_COOKIE;
+        && (rule.cookie() != PacketKind.REQUEST_COOKIE || AppStage.isOwn(rule.table()));
   }
 
   /**

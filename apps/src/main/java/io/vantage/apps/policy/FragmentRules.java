@@ -1,5 +1,7 @@
 package io.vantage.apps.policy;
 
+import io.vantage.model.packet.FragmentLabel;
+import io.vantage.northbound.PacketKind;
 import com.google.common.collect.Sets;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
@@ -207,7 +209,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
     return builder
         .idleTimeoutSeconds(0)
         .hardTimeoutSeconds(0)
-        .cookie(RuleList.isPolicyRule(rule) ? rule.cookie() : 0)
+        .cookie(RuleList.isPolicyRule(rule) || rule.cookie() == PacketKind.REQUEST_COOKIE ? rule.cookie() : 0)
         .build();
   }
 

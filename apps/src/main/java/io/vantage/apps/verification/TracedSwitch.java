@@ -1,5 +1,6 @@
 package io.vantage.apps.verification;
 
+import io.vantage.network.AppTables;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.vantage.apps.support.Tracking;
@@ -132,7 +133,12 @@ final class TracedSwitch implements Pipeline.Tables {
 
   private void noteRequest(int table, PacketFields packet, Optional<FlowRule> matched) {
     if (!tables.matching(table, packet).findFirst().equals(matched)) {
-      traversal.doubt = ", unless an app drops it. One has requested it at " + in;
+      int own = table == AppStage.REQUESTS.number() ? (int) packet.low(Composition.REQUESTER) : table;
+      Optional.ofNullable(AppTables.all(tracer.view).get(own)).ifPresent(traversal.handlers::add);
+      traversal.doubt =
+          traversal.handlers.isEmpty()
+              ? ", unless an app drops it. One has requested it at " + in
+              : ", unless a handler of the app %s decides otherwise at %s".formatted(String.join(" or ", traversal.handlers), in);
     }
   }
 

@@ -54,6 +54,9 @@ final class Traversal {
   /** The end of a sentence that says why an arrival is not certain, or empty. */
   String doubt = "";
 
+  /** The apps whose handlers get the frame. */
+  final SortedSet<String> handlers = new TreeSet<>();
+
   private Optional<IpPrefix> natSource = Optional.empty();
   private Optional<IpPrefix> natDestination = Optional.empty();
 

@@ -1,5 +1,6 @@
 package io.vantage.model.packet;
 
+import java.util.Map;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
@@ -52,6 +53,8 @@ public final class PacketFields {
   /** The values of the other fields that are not in the frame. A missing one is 0. */
   private final List<MatchField> context;
 
+  private final Map<Field, Long> labelled;
+
   /**
    * Finds the fields of a frame.
    *
@@ -62,11 +65,17 @@ public final class PacketFields {
     this(frame, 1, inPort, metadata == 0 ? List.of() : List.of(Field.METADATA.is(metadata)));
   }
 
+  /** A fragment that Vantage has labelled shows the protocol and the ports of its datagram. */
   public PacketFields(PacketIn packet) {
-    this(packet.data(), 1, packet.inPort(), packet.context().fields());
+    this(packet.data(), 1, packet.inPort(), packet.context().fields(), FragmentLabel.read(packet.context()));
   }
 
   private PacketFields(byte[] frame, int maxTags, int inPort, List<MatchField> context) {
+    this(frame, maxTags, inPort, context, Map.of());
+  }
+
+  private PacketFields(byte[] frame, int maxTags, int inPort, List<MatchField> context, Map<Field, Long> labelled) {
+    this.labelled = labelled;
     this.frame = frame;
     this.offsets = new FieldOffsets(frame, maxTags);
     this.inPort = inPort;
@@ -87,7 +96,7 @@ public final class PacketFields {
   }
 
   public boolean has(Field field) {
-    return field.protocol() == Protocol.NONE || offsets.of(field) != FieldOffsets.ABSENT;
+    return field.protocol() == Protocol.NONE || offsets.of(field) != FieldOffsets.ABSENT || (!labelled.isEmpty() && labelled.containsKey(field));
   }
 
   /** Returns the position of a field in the frame, which is negative if it is not there. */
@@ -98,7 +107,9 @@ public final class PacketFields {
   /** Returns the low 64 bits of a field, or 0 if the packet does not have it. */
   public long low(Field field) {
     int at = offsets.of(field);
-    if (at < 0) {
+    if (!labelled.isEmpty() && labelled.containsKey(field)) {
+      return labelled.get(field);
+    } else if (at < 0) {
       return valueOutsideFrame(field);
     } else if (field == Field.VLAN_VID) {
       return FrameBits.read(frame, at, 12) | Field.TAGGED;

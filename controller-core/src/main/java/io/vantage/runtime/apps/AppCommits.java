@@ -119,6 +119,7 @@ final class AppCommits {
   }
 
   CompletableFuture<Collection<Receipt>> addPlaced(List<FlowRule> rules) {
+    app.apps.quota.admit(rules);
     return commitAll(NetworkCommands.addAppFlows(rules, network.view()));
   }
 

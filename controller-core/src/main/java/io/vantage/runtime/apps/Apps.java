@@ -92,6 +92,7 @@ public final class Apps implements AutoCloseable {
   private final TimeSource time;
   private final Function<AppRuntime, RuntimeContext> contextFactory;
   private Map<AppRuntime, Allocation> allocations = Map.of();
+  public final RuleQuota quota;
   private volatile boolean closed;
   private volatile List<AppRuntime> running = List.of();
   private volatile BiConsumer<String, String> suspensionListener = (app, reason) -> {};
@@ -141,6 +142,7 @@ public final class Apps implements AutoCloseable {
                 stage == Stage.FLOOD
                     ? runs(stage.owner())
                     : running.stream().anyMatch(AppRuntime::forwards));
+    this.quota = new RuleQuota(network.view(), Runtime.getRuntime().maxMemory());
     this.hidden = new AppRuntime(composer, Isolation.NONE, this, time, contextFactory);
   }
 

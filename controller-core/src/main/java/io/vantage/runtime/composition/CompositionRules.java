@@ -79,7 +79,7 @@ public record CompositionRules(
 
   /** Returns the rules that the switch should have next, given those that are stored. */
   public Step<List<FlowRule>> next(Map<FlowKey, FlowEntry> stored) {
-    ListMultimap<Layer, FlowRule> desired = Multimaps.index(finalRules(), this::layerOf);
+    ListMultimap<Layer, FlowRule> desired = Multimaps.index(finalRules(stored.containsKey(Composition.sharedKey(dpid))), this::layerOf);
     List<FlowRule> next = new ArrayList<>(desired.get(Layer.EXCEPTIONS_TO_REQUESTS));
     List<Layer> layers = List.of(Layer.TABLES, Layer.ENTRY, Layer.SHARING, Layer.VISITS);
     boolean isReady = true;
@@ -115,7 +115,8 @@ public record CompositionRules(
         && stored.rule().actions().equals(rule.actions());
   }
 
-  private List<FlowRule> finalRules() {
+  /** A change of the mode restarts the hard timeouts, so the shared mode stays while any runs. */
+  private List<FlowRule> finalRules(boolean wasShared) {
     if (tables.isEmpty()) {
       return List.of();
     }
@@ -123,6 +124,7 @@ public record CompositionRules(
     all.addAll(verdicts());
     boolean isShared =
         tables.size() > 1
+ || (wasShared && rules.stream().anyMatch(rule -> rule.hardTimeoutSeconds() > 0))
             || rules.stream()
                 .anyMatch(rule -> !AppStage.isOwn(rule.table()) && !rule.isTableMiss());
     if (isShared) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PublicApiTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern NAME =
-      Pattern.compile("\\bio\\.vantage\\.(?!kit\\.)[a-z.]+(?:[A-Z]\\w*|\\*)");
+      Pattern.compile("\\bio\\.vantage\\.(?!kit\\.|annotation\\.|apps\\.traffic\\.)[a-z.]+(?:[A-Z]\\w*|\\*)");
 
   static Stream<Path> examples() throws IOException {
     List<Path> files = new ArrayList<>();
@@ -30,13 +30,15 @@ class PublicApiTest {
         List.of(
             "server/src/main/resources/io/vantage/server/apps/template",
             "devtools/src/test/java/org/example",
+            "apps/src/main/java/io/vantage/apps/traffic",
             "docs/guides",
             "docs/start")) {
       try (Stream<Path> all = Files.list(ROOT.resolve(folder))) {
         all.forEach(files::add);
       }
     }
-    return files.stream();
+    // That class only registers the app traffic-engineering as a built-in one.
+    return files.stream().filter(file -> !file.endsWith("TrafficEngineeringApp.java"));
   }
 
   @ParameterizedTest

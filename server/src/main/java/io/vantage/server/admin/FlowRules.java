@@ -151,6 +151,11 @@ public record FlowRules(
               + TableLayout.PROBE_PRIORITY);
     }
 
+    try {
+      apps.local.quota.admit(isOfApps ? rules : List.of());
+    } catch (CommandRejectedException e) {
+      throw ApiException.conflict(e.getMessage());
+    }
     List<Commit> commits =
         state.commitAll(
             isOfApps

@@ -114,7 +114,8 @@ public final class AppControl implements AutoCloseable {
             new AppLauncher(apps, jars, directory.resolve("files")),
             log);
     this.remote =
-        new RemoteApps(cluster, network, apps, reconciler::isKnown, reconciler::isInstalledScript);
+        new RemoteApps(cluster, network, apps, reconciler::isKnown, reconciler::isInstalledScript, reconciler::mayRunUnprovenVersion);
+    reconciler.standsBy = remote::standsByHere;
   }
 
   /**

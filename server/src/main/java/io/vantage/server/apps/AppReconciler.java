@@ -1,5 +1,6 @@
 package io.vantage.server.apps;
 
+import java.util.function.Predicate;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
@@ -76,6 +77,9 @@ final class AppReconciler implements AutoCloseable {
 
   /** Whether this replica had the jars of all installed apps at the last check. */
   volatile boolean hasAllJars;
+
+  /** Tests whether the copy of a Python app on this replica waits for its turn. */
+  volatile Predicate<String> standsBy = name -> false;
 
   /** A supervisor and its thread. */
   private final class Supervised {
@@ -240,6 +244,12 @@ final class AppReconciler implements AutoCloseable {
         .isPresent();
   }
 
+  /** Returns whether this replica may run a version of an app that is on trial, or was refused. */
+  boolean mayRunUnprovenVersion(String name) {
+    Optional<Release> running = statusOf(name).flatMap(Supervisor.Status::running);
+    return desired(name).filter(app -> app.isOnTrial() || !running.equals(Optional.of(app.release()))).isPresent();
+  }
+
   /** Describes the apps whose jars this replica lacks, and cannot fetch. */
   List<String> lostJars() {
     if (unavailable.isEmpty()) {
@@ -278,12 +288,13 @@ final class AppReconciler implements AutoCloseable {
     Optional<String> suspended = statistics.flatMap(AppStatistics::suspended);
     boolean isSuspended = now.state() == State.RUNNING && suspended.isPresent();
     boolean awaitsCopy = desired.isPython() && now.state() == State.RUNNING && statistics.isEmpty();
+    boolean isStandby = desired.isPython() && now.state() == State.RUNNING && standsBy.test(name);
     return AppOnReplica.of(
         isSuspended ? State.SUSPENDED : awaitsCopy ? State.PENDING : now.state(),
         now.desired().attempt(),
         now.running().map(Release::version).orElse(""),
         now.running().map(Release::sha256).orElse(""),
-        suspended.or(() -> statistics.flatMap(AppReconciler::stuckReason)).orElse(now.reason()),
+        suspended.or(() -> statistics.flatMap(AppReconciler::stuckReason)).orElse(isStandby ? "its copy stands by" : now.reason()),
         statistics,
         log);
   }

@@ -1,5 +1,6 @@
 package io.vantage.server.remote;
 
+import java.util.LinkedHashSet;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
@@ -76,6 +77,7 @@ public final class RemoteApps implements AutoCloseable {
   private final Network network;
   private final Predicate<String> isTaken;
   private final Predicate<String> isInstalledScript;
+  private final Predicate<String> isUnproven;
   private final ScheduledExecutorService worker = Async.thread("remote-apps");
   private final Map<String, Subscriber> subscribers = copies.active;
   private final Map<String, RemoteApp> running = new ConcurrentHashMap<>();
@@ -88,13 +90,16 @@ public final class RemoteApps implements AutoCloseable {
    *
    * @param isTaken whether a built-in or installed app has this name
    * @param isInstalledScript whether the replicas run copies of a Python app with this name
+   * @param isUnproven whether the copy on this replica may be of a version that has not worked yet
    */
   public RemoteApps(
       Cluster cluster,
       Network network,
       Apps apps,
       Predicate<String> isTaken,
-      Predicate<String> isInstalledScript) {
+      Predicate<String> isInstalledScript,
+ Predicate<String> isUnproven) {
+ this.isUnproven = isUnproven;
     this.isInstalledScript = isInstalledScript;
     this.crashes = new Crashes(this, network);
     this.cluster = cluster;
@@ -133,6 +138,11 @@ public final class RemoteApps implements AutoCloseable {
   /** Returns whether a copy of an app works, but none stands by. */
   public boolean lacksStandby(String app) {
     return !copies.isVacant(app) && !copies.hasStandby(app);
+  }
+
+  /** Returns whether this replica has a copy of an app, but not the one that works. */
+  public boolean standsByHere(String app) {
+    return !subscribers.containsKey(app) && copies.announcement().standbys().contains(app);
   }
 
   /** Returns the subscription of the copy of an app that runs. */
@@ -245,7 +255,13 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   private CompletableFuture<?> storeFilters(Subscriber copy) {
-    return storeFilters(copy.lease.app(), copy.lease.subscription().filters());
+    String app = copy.lease.app();
+    Set<PacketFilter> filters = new LinkedHashSet<>();
+    if (isUnproven.test(app)) { // If this version is refused, it must not have opened the firewall.
+      filters.addAll(apps.composer.failClosed.byApp().get(app));
+    }
+    filters.addAll(copy.lease.subscription().filters());
+    return storeFilters(app, List.copyOf(filters));
   }
 
   private void add(Subscriber added) {

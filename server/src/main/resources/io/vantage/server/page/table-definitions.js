@@ -132,7 +132,7 @@ export function defineTables(network) {
       buttons: ({ id }) => [button("Remove", id, self => send(self, `removing the intent ${id}`, "DELETE", `intents/${encodeURIComponent(id)}`))],
     },
     traffic: {
-      load: async () => (await read("large-flows", READ_MILLIS)).largeFlows,
+      load: () => list("traffic"),
       columns: [["protocol", flow => flow.protocol], ["from", flow => flow.from, code], ["to", flow => flow.to, code],
         ["rate", flow => flow.mbps, mbps => bits(1e6 * mbps)],
         ["path", flow => flow.path.map(dpid => network.nameOf(dpid)).join(" → ")], ["reason", flow => flow.reason]],

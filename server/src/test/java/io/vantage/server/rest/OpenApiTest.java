@@ -214,7 +214,7 @@ class OpenApiTest {
       listEntries          | 200 | GET    /api/v1/apps/mine/maps/m/entries?key=a
       removeEntry          | 200 | DELETE /api/v1/apps/mine/maps/m/entries?key=a
       removeEntry          | 409 | DELETE /api/v1/apps/intents/maps/m/entries?key=a
-      listLargeFlows       | 200 | GET    /api/v1/large-flows
+      listLargeFlows       | 200 | GET    /api/v1/traffic
       rollBackApp          | 409 | POST   /api/v1/apps/mine/rollback
       removeApp            | 200 | DELETE /api/v1/apps/mine
       removeApp            | 409 | DELETE /api/v1/apps/forwarding

@@ -119,7 +119,7 @@ public interface AppApi {
       value = "GET apps/{app}/log",
       waits = true,
       notes =
-          "Messages and stack traces since the app was last started. Each replica keeps"
+          "The latest messages and stack traces, also of earlier versions. Each replica keeps"
               + " about 2,000 lines of each app. Repeat the request with the"
               + " parameter 'after' until the response has no messages.")
   @Description("Returns the log of an installed app")

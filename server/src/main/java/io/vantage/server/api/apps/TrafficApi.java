@@ -17,7 +17,7 @@ public interface TrafficApi {
       @Description("Its switches, or empty if the app does not steer it.") List<DatapathId> path,
       @Description("Why it has this path.") String reason) {}
 
-  @Route(value = "GET large-flows", notes = "The list is empty while the app does not run.")
+  @Route(value = "GET traffic", notes = "The list is empty while the app does not run.")
   @Description("Lists the large flows that the app traffic-engineering has found")
   List<LargeFlowResponse> listLargeFlows(
       @Description("The name of your own variant of that app.") Optional<String> app);

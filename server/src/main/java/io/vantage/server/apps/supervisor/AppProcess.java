@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 public final class AppProcess implements Instance {
   private static final Pattern REPORT = Pattern.compile("(STARTING|READY|PROVEN) (\\d{1,5})");
-  private static final Pattern MEMORY = Pattern.compile("RssAnon:\\s*(\\d+) kB");
+  private static final Pattern MEMORY = Pattern.compile("(?:RssAnon|Pss_Anon):\\s*(\\d+) kB");
   private static final int FIRST_REPORT_SECONDS = 60;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
@@ -106,7 +106,8 @@ public final class AppProcess implements Instance {
                   : "it has not answered for %d s. 'vantage app log' shows where it hung")
               .formatted(announcedSeconds));
     }
-    long usedMib = all().mapToLong(AppProcess::residentKib).sum() >> 10;
+    // The first file is cheap to read, but counts the memory that processes share for each of them.
+    long usedMib = usedMib("status") > memoryMib ? usedMib("smaps_rollup") : 0;
     if (usedMib > memoryMib) {
       killAll();
       return Optional.of(
@@ -146,10 +147,14 @@ public final class AppProcess implements Instance {
     process.descendants().forEach(descendants::add);
   }
 
+  private long usedMib(String file) {
+    return all().mapToLong(each -> residentKib(each, file)).sum() >> 10;
+  }
+
   /** Returns the memory of a process without its files, or 0 if the system does not tell. */
-  private static long residentKib(ProcessHandle process) {
+  private static long residentKib(ProcessHandle process, String file) {
     try {
-      Path status = Path.of("/proc", String.valueOf(process.pid()), "status");
+      Path status = Path.of("/proc", String.valueOf(process.pid()), file);
       Matcher found = MEMORY.matcher(Files.readString(status, StandardCharsets.ISO_8859_1));
       return found.find() ? Long.parseLong(found.group(1)) : 0;
     } catch (IOException e) {

@@ -89,9 +89,6 @@ public final class Supervisor {
     } else {
       requested.ifPresent(Restarter::stop);
     }
-    if (!isSameRequest) {
-      AppLog.forget(app);
-    }
     requested = Optional.of(restarter(desired.release()));
     if (!desired.isBuiltIn()) { // The start of a Java app blocks, so this must be visible before.
       publish(desired, State.STARTING, "");

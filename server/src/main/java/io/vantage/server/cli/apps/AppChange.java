@@ -1,5 +1,6 @@
 package io.vantage.server.cli.apps;
 
+import com.google.common.collect.Collections2;
 import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.joining;
 
@@ -52,11 +53,25 @@ final class AppChange extends ApiOptions {
 
   /** Waits until all replicas run the uploaded jar. */
   Outcome awaitInstalled(InstallResponse jar) {
-    return await(
+    AppResponse before = apps().getApp(jar.name());
+    Outcome outcome = await(
         jar.name(),
         status ->
             status.state() == AppOnReplica.State.RUNNING && status.sha256().equals(jar.sha256()),
-        "running " + jar.version());
+        "running " + AppTable.version(jar.version(), jar.sha256()));
+    warn(newFailures(before, outcome.app));
+    return outcome;
+  }
+
+  /** Describes the exceptions that the handlers of an app have raised between two readings. */
+  static List<String> newFailures(AppResponse before, AppResponse after) {
+    var known = Collections2.transform(before.replicas().values(), AppOnReplica::lastFailure);
+    return after.replicas().values().stream()
+        .map(AppOnReplica::lastFailure)
+        .filter(not(known::contains))
+        .flatMap(Optional::stream)
+        .map(last -> "%s runs, but has failed during %s: %s. See 'vantage app log %1$s'".formatted(after.name(), last.during(), last.error()))
+        .toList();
   }
 
   /** Waits for all reachable replicas. Fails at once if one reports that the app has failed. */

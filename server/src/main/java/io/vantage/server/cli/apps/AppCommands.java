@@ -1,5 +1,6 @@
 package io.vantage.server.cli.apps;
 
+import io.vantage.server.api.apps.AppApi.AppResponse;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -78,7 +79,7 @@ public final class AppCommands {
               names = "--name",
               paramLabel = "APP",
               description =
-                  "Name of a Python app (default: the name in App(\"...\"), or else that of the script or its folder).")
+                  "Name of a Python app (default: the name in App(\"...\"), or else that of the script).")
           Optional<String> name,
       @Option(
               names = "--memory",
@@ -244,8 +245,10 @@ public final class AppCommands {
     if (changes != null) {
       ObjectNode changed = Json.MAPPER.createObjectNode();
       changes.forEach(change -> parseSetting(change, changed));
+      AppResponse before = api.of(AppApi.class).getApp(app);
       api.warn(api.of(AppApi.class).changeSettingsOfApp(app, changed).warnings());
       awaitRules(api, app);
+      api.warn(AppChange.newFailures(before, api.of(AppApi.class).getApp(app)));
     }
     api.out().println(api.of(AppApi.class).getSettingsOfApp(app).toPrettyString());
   }

@@ -1,5 +1,7 @@
 package io.vantage.server.cli.apps;
 
+import io.vantage.server.apps.supervisor.Release;
+import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import io.vantage.server.api.apps.AppApi.AppResponse;
 import io.vantage.server.api.apps.AppOnReplica;
@@ -72,12 +74,17 @@ final class AppTable {
     return List.of(
         app.name(),
         Columns.text(app.order()),
-        app.builtIn() ? "-" : app.sha256().isEmpty() ? app.version() : status.version(),
+        app.builtIn() ? "-" : app.sha256().isEmpty() ? app.version() : version(status.version(), status.sha256()),
         Types.jsonName(status.state()),
         status.packets().orElse(0L),
         status.failures().orElse(0L),
         status.late().orElse(0L),
         status.reason());
+  }
+
+  /** A Python app has no version number, so the beginning of its checksum tells versions apart. */
+  static String version(String version, String sha256) {
+    return version.equals(Release.PYTHON) ? version + "-" + Ascii.truncate(sha256, 7, "") : version;
   }
 
   private static void printFailure(String subject, AppOnReplica status, PrintWriter out) {

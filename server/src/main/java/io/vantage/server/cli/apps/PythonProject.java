@@ -1,5 +1,6 @@
 package io.vantage.server.cli.apps;
 
+import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -36,6 +37,7 @@ record PythonProject(Path folder, String script, SortedMap<String, byte[]> files
   private static final Pattern RUNS = Pattern.compile("(?m)^[^#\\n]*\\.(run|serve)\\(\\)");
   private static final Pattern NAME =
       Pattern.compile("(?m)^[^#\\n]*\\bApp\\(\\s*(?:name\\s*=\\s*)?[\"']([^\"']+)");
+  private static final Pattern DOCSTRING = Pattern.compile("(?s)(\"{3}|'{3}).*?\\1");
   private static final Pattern TEST =
       Pattern.compile("(.*/)?(tests?/.*|test_.*|.*_test|conftest)\\.py");
 
@@ -110,20 +112,20 @@ record PythonProject(Path folder, String script, SortedMap<String, byte[]> files
         .filter(path -> path.endsWith(".py") && !TEST.matcher(path).matches());
   }
 
+  /** Returns the code without its docstrings, which may show examples. */
   private static String text(byte[] file) {
-    return new String(file, StandardCharsets.UTF_8);
+    return DOCSTRING.matcher(new String(file, StandardCharsets.UTF_8)).replaceAll("");
   }
 
-  /** Returns the name that the code passes to {@code App}, or else that of the script or folder. */
+  /** Returns the name that the code passes to {@code App}, or else that of the script. */
   String name() {
     Set<String> inModules = modules(files).flatMap(this::nameIn).collect(Collectors.toSet());
     return nameIn(script)
         .findFirst()
         .or(() -> inModules.stream().findAny().filter(any -> inModules.size() == 1))
-        .orElse(
-            USUAL_SCRIPTS.contains(script)
-                ? String.valueOf(folder.getFileName()).toLowerCase(Locale.ROOT)
-                : script.replaceFirst("\\.py$", ""));
+        .or(() -> Optional.of(script.replaceFirst("\\.py$", "")).filter(any -> !USUAL_SCRIPTS.contains(script)))
+        .orElseThrow(
+            () -> CliException.usage("cannot tell the name of the app in %s. Write it as App(\"my-app\"), or add --name my-app", folder));
   }
 
   private Stream<String> nameIn(String module) {

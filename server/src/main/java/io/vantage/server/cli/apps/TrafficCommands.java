@@ -21,7 +21,7 @@ public final class TrafficCommands {
       @Option(names = "--app", paramLabel = "APP", description = "Your own variant of the app.")
           Optional<String> app) {
     api.list(
-        "largeFlows",
+        "traffic",
         () -> api.of(TrafficApi.class).listLargeFlows(app),
         new Columns<LargeFlowResponse>()
             .add("PROTOCOL", LargeFlowResponse::protocol)

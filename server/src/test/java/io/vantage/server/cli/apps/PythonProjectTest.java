@@ -37,12 +37,12 @@ class PythonProjectTest {
   }
 
   @Test
-  void shouldNameAnAppAfterItsCodeOrElseItsFolder() throws IOException {
-    write("one/main.py", "app = App('guard')\napp.run()");
+  void shouldNameAnAppAfterItsCodeAndNeverMain() throws IOException {
+    write("one/main.py", "'''Like App('other').'''\napp = App('guard')\napp.run()");
     write("two/main.py", "App(NAME).run()");
 
     assertThat(read("one").name()).isEqualTo("guard");
-    assertThat(read("two/main.py").name()).isEqualTo("two");
+    assertThatThrownBy(() -> read("two").name()).hasMessageContaining("add --name");
   }
 
   @Test

@@ -1,5 +1,6 @@
-package io.vantage.apps.policy;
+package io.vantage.model.packet;
 
+import java.util.Map;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Match;
@@ -18,7 +19,7 @@ import java.util.function.ToLongFunction;
 public final class FragmentLabel {
 
   /** Matches packets without a label. */
-  static final MatchField NONE = Field.METADATA.is(0, TableLayout.FRAGMENT_BIT);
+  public static final MatchField NONE = Field.METADATA.is(0, TableLayout.FRAGMENT_BIT);
 
   /** TCP, UDP, ICMP, ICMPv6, and the IPv6 extension headers that can come before them. */
   private static final Set<Integer> PROTOCOLS_WITH_PORTS = Set.of(6, 17, 1, 58, 0, 43, 44, 60);
@@ -37,9 +38,23 @@ public final class FragmentLabel {
   }
 
   /** Returns a match for fragments of packets with the protocol and ports of the given match. */
-  static MatchField matching(Match match) {
+  public static MatchField matching(Match match) {
     return Field.METADATA.is(
         label(match, MatchField::value), label(match, MatchField::maskWithinWidth));
+  }
+
+  /** Returns the protocol and the ports in the label of a TCP or UDP fragment, or else nothing. */
+  static Map<Field, Long> read(Match context) {
+    long label = context.fields().isEmpty() ? 0 : context.get(Field.METADATA).map(MatchField::value).orElse(0L);
+    long protocol = label >> 32 & 0xff;
+    boolean isTcp = protocol == MatchField.TCP.value();
+    if ((label & TableLayout.FRAGMENT_BIT) == 0 || !(isTcp || protocol == MatchField.UDP.value())) {
+      return Map.of();
+    }
+    return Map.of(
+        Field.IP_PROTO, protocol,
+        isTcp ? Field.TCP_SRC : Field.UDP_SRC, label >> 16 & 0xffff,
+        isTcp ? Field.TCP_DST : Field.UDP_DST, label & 0xffff);
   }
 
   /** Packs either the values or the masks of a match. */

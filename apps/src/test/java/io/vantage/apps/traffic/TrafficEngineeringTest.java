@@ -1,0 +1,169 @@
+package io.vantage.apps.traffic;
+
+import io.vantage.model.text.RuleText;
+import io.vantage.model.text.TargetSwitch;
+import java.time.Duration;
+import io.vantage.model.layout.AppStage;
+import io.vantage.northbound.AppContext;
+import io.vantage.model.DatapathId;
+import io.vantage.network.NetworkCommand;
+import java.util.stream.LongStream;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.northbound.App;
+import io.vantage.kit.Fabric;
+import io.vantage.kit.FakeHost;
+import java.util.List;
+import static io.vantage.kit.Fabric.at;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vantage.apps.forwarding.Forwarding;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two UDP flows from h1 to h2 in a ring of five switches each fill the direct link. */
+class TrafficEngineeringTest {
+  private static final int PACKETS_PER_SECOND = 50;
+  private static final List<Integer> LARGE = List.of(80, 81);
+  private static final ConnectPoint LONG_WAY = at(4, 1);
+
+  private final Fabric fabric = Fabric.cluster(3, () -> List.of(new Forwarding()));
+  private final List<FakeHost> hosts = fabric.ring(5);
+  private final FakeHost sender = hosts.get(0);
+  private final FakeHost receiver = hosts.get(1);
+  private final App app = new TrafficEngineering("te", new Annealing());
+  private int sent;
+
+  @BeforeEach
+  void start() {
+    fabric.network().view().topology().links().forEach(link -> declare(link.from(), 17));
+    fabric.introduce(sender, receiver);
+    fabric.install(app);
+  }
+
+  @AfterEach
+  void close() {
+    fabric.close();
+  }
+
+  private void declare(ConnectPoint port, int kbps) {
+    String key = "bandwidth-kbps." + port.dpid() + "." + port.port();
+    fabric.network().apply(new NetworkCommand.SetConfiguration(key, String.valueOf(kbps)));
+  }
+
+  /** Returns how many packets have taken the long way meanwhile. */
+  private long send(int seconds) {
+    long before = fabric.sent(LONG_WAY);
+    for (int i = 0; i < seconds * PACKETS_PER_SECOND; i++, sent++) {
+      LARGE.forEach(port -> sender.sendUdp(receiver, port));
+      fabric.advance(Duration.ofSeconds(1).dividedBy(PACKETS_PER_SECOND));
+    }
+    return fabric.sent(LONG_WAY) - before;
+  }
+
+  private List<FlowRule> rulesOfApp() {
+    return LongStream.rangeClosed(1, 5)
+        .boxed()
+        .flatMap(dpid -> fabric.rules(dpid).stream())
+        .filter(rule -> AppStage.yields(rule.table()) && !rule.isTableMiss())
+        .toList();
+  }
+
+  private void assertEachPacketHasArrivedOnce() {
+    LARGE.forEach(port -> assertThat(receiver.heardUdp(sender, port)).isEqualTo(sent));
+  }
+
+  private String listed() {
+    return fabric.request(app, "GET", "large-flows", "").body().toString();
+  }
+
+  @Test
+  void shouldMoveOneFlowToTheLongWayAndCleanUpWhenItEnds() {
+    send(5);
+
+    assertThat(send(10)).isEqualTo(10 * PACKETS_PER_SECOND);
+    assertEachPacketHasArrivedOnce();
+    assertThat(listed()).contains("10.0.0.2:80", "10.0.0.2:81", "it has become large");
+    fabric.advance(Duration.ofSeconds(12));
+    assertThat(rulesOfApp()).isEmpty();
+    assertThat(listed()).isEqualTo("[]");
+  }
+
+  @Test
+  void shouldLeaveSmallFlowsToForwarding() {
+    for (int i = 0; i < 2_000; i++) {
+      sender.sendUdp(receiver, 1_000 + i);
+      fabric.advance(Duration.ofMillis(4));
+    }
+
+    assertThat(receiver.count("udp")).isEqualTo(2_000);
+    assertThat(listed()).isEqualTo("[]");
+    assertThat(rulesOfApp()).hasSizeLessThan(200);
+  }
+
+  @Test
+  void shouldLoseNothingWhenALinkOrTheLeaderFails() {
+    send(5);
+    fabric.killLeader();
+    assertThat(send(5)).isEqualTo(5 * PACKETS_PER_SECOND);
+
+    fabric.cut(at(3, 2), at(4, 1));
+    send(5);
+
+    assertEachPacketHasArrivedOnce();
+    assertThat(listed()).contains("its path is gone");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  void shouldDeliverEachPacketOnceWheneverTheControllerDiesDuringAMove(int changes) {
+    send(5);
+    fabric.loseControllerAfter(changes);
+
+    declare(at(1, 2), 1); // Both flows must now take the long way.
+    send(5);
+
+    assertEachPacketHasArrivedOnce();
+  }
+
+  /** The names lie on both sides of the app's name, and the priority 1 makes a table-miss rule. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a priority=1 actions=drop", "z udp actions=drop", "z udp actions=output:2"})
+  void shouldYieldAtOnceToAnyOtherApp(String nameAndRule) {
+    send(5);
+    String[] parts = nameAndRule.split(" ", 2);
+    FlowRule rule = RuleText.parse(FlowRule.on(new DatapathId(1)), parts[1], TargetSwitch.ANY).build();
+    fabric.install(
+        new App() {
+          @Override
+          public String name() {
+            return parts[0];
+          }
+
+          @Override
+          public void start(AppContext context) {
+            var unused = context.addFlows(List.of(rule));
+          }
+        });
+    fabric.rest();
+    int arrivedBefore = sent;
+
+    assertThat(send(5)).isZero();
+    assertThat(receiver.heardUdp(sender, 80)).isEqualTo(rule.drops() ? arrivedBefore : sent);
+    assertThat(listed()).isEqualTo("[]");
+  }
+
+  @Test
+  void shouldRemoveItsRulesWhenItStops() {
+    send(5);
+
+    fabric.stop(app);
+    fabric.rest();
+
+    assertThat(rulesOfApp()).isEmpty();
+    assertThat(send(1)).isZero();
+  }
+}
