@@ -1,4 +1,4 @@
-"""Measures Vantage beside other programs that do the same work, and prints one table. All of it takes about 30 minutes.
+"""Measures Vantage beside other programs that do the same work, and prints one table. All of it takes about an hour.
 
 Each program runs alone, with the same client. The exit code is 1 if a benchmark of this checkout cannot finish.
 """
@@ -83,6 +83,7 @@ BENCHMARKS = {
             variants=[("fattree,4", pattern) for pattern in ("stride", "staggered", "random")]
             + [("abilene", "half"), ("ring,8", "half")],
         ),
+        Benchmark(traffic.traffic_watch),
         Benchmark(real.seer, VantageOverWan, [VantageOverWan("without SEER", CHECKOUT, "off")]),
         Benchmark(
             real.seer_changes,
@@ -150,7 +151,7 @@ def run(benchmark: Benchmark, builds: dict[str, Path], seconds: float, samples: 
 
 
 def main() -> int:
-    listing = "".join(f"  {name:13}{each.measure.__doc__}\n" for name, each in BENCHMARKS.items())
+    listing = "".join(f"  {name:14}{each.measure.__doc__}\n" for name, each in BENCHMARKS.items())
     parser = argparse.ArgumentParser(
         prog="scripts/bench",
         description=__doc__,

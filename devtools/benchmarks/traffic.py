@@ -1,4 +1,4 @@
-"""The benchmark of the app traffic-engineering on Open vSwitch, with the patterns of Hedera (NSDI 2010, section 6.1)."""
+"""The benchmarks of the app traffic-engineering, with the patterns of Hedera (NSDI 2010, section 6.1)."""
 
 from __future__ import annotations
 
@@ -8,8 +8,11 @@ import itertools
 import json
 import math
 import random
+import socket
 import statistics
+import subprocess
 import sys
+import threading
 import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -20,10 +23,10 @@ import networkx
 from on_emulated_switches import Figures
 from on_openvswitch import network, ofctl
 from programs import Vantage, until
-from streams import Streams, connect
+from streams import Streams, connect, socket_in
 from topologies import topology
 
-MBPS = 4
+MBPS = 2
 SEEDS = range(1, 6)
 PAYLOAD_SHARE = 1448 / 1514
 SETTLE_SECONDS = 5
@@ -47,7 +50,10 @@ def pairs_of(pattern: str, hosts: list[str], chance: random.Random) -> list[tupl
         stride = chance.choice([2, 4, 6, 8])
         return [(host, hosts[(i + stride) % len(hosts)]) for i, host in enumerate(hosts)]
     if pattern == "staggered":  # 20 % stay at their edge switch, and 30 % in their pod.
-        weights = [[0 if i == k else 0.2 if i // 2 == k // 2 else 0.3 / 2 if i // 4 == k // 4 else 0.5 / 12 for k in range(16)] for i in range(16)]
+        weights = [
+            [0 if i == k else 0.2 if i // 2 == k // 2 else 0.3 / 2 if i // 4 == k // 4 else 0.5 / 12 for k in range(16)]
+            for i in range(16)
+        ]
         return [(host, chance.choices(hosts, own)[0]) for host, own in zip(hosts, weights)]
     senders = hosts if pattern == "random" else chance.sample(hosts, (len(hosts) + 1) // 2)
     return [(host, chance.choice([other for other in hosts if other != host])) for host in senders]
@@ -69,12 +75,13 @@ def fair_total(routes: Sequence[Route]) -> float:
 
 
 def best_placement(topo: Any, pairs: list[tuple[str, str]]) -> tuple[list[list[str]], float]:
-    """Returns the paths with the highest total, and that total. The search is exhaustive for up to 50,000 placements."""
+    """Returns the best paths and their total. The search is exhaustive for up to 50,000 placements."""
     graph = networkx.Graph(topo.links())
     limited = {way for a, b, options in topo.links(withInfo=True) if "bw" in options for way in ((a, b), (b, a))}
     spare_hops = 0 if any(not topo.isSwitch(a) for a, _ in limited) else len(graph)  # A fat tree needs no longer paths.
     choices = [
-        list(networkx.all_simple_paths(graph, a, b, networkx.shortest_path_length(graph, a, b) + spare_hops)) for a, b in pairs
+        list(networkx.all_simple_paths(graph, a, b, networkx.shortest_path_length(graph, a, b) + spare_hops))
+        for a, b in pairs
     ]
 
     def total(paths: Sequence[list[str]]) -> float:
@@ -137,14 +144,18 @@ def traffic(controller: Vantage, seconds: float, spec: str, pattern: str) -> Fig
         time.sleep(2)
 
     def run(name: str, pairs: list[tuple[str, str]], port: int) -> None:
-        with contextlib.closing(Streams([net.get(*pair) for pair in pairs], port)) as streams, ThreadPoolExecutor() as pool:
+        with (
+            contextlib.closing(Streams([net.get(*pair) for pair in pairs], port)) as streams,
+            ThreadPoolExecutor() as pool,
+        ):
             time.sleep(SETTLE_SECONDS)
             small = pool.submit(small_flows, net.hosts, SETTLE_SECONDS)
             results[name].append(sum(streams.mbps(SETTLE_SECONDS)))
             last, moves, end = paths(), 0, time.monotonic() + seconds - 2 * SETTLE_SECONDS
             while name == "app" and time.monotonic() < end:
                 time.sleep(0.5)
-                moves += sum(last.get(flow) != path for flow, path in (now := paths()).items())
+                now = paths()
+                moves += sum(last.get(flow) != path for flow, path in now.items())
                 last = now
             results["moves"].append(moves)
             results[f"small {name}"] += small.result()
@@ -169,7 +180,12 @@ def traffic(controller: Vantage, seconds: float, spec: str, pattern: str) -> Fig
             print(f"  seed {seed}, in Mbit/s: {rates}", file=sys.stderr)
 
     where = f"{spec}, {pattern}:"
-    for name, label in ("ECMP", "with ECMP"), ("app", "with the app"), ("best", "on the best paths"), ("model", "in theory"):
+    for name, label in (
+        ("ECMP", "with ECMP"),
+        ("app", "with the app"),
+        ("best", "on the best paths"),
+        ("model", "in theory"),
+    ):
         yield f"{where} Mbit/s {label}", statistics.mean(results[name])
     for name, label in ("best", "the best paths"), ("ECMP", "ECMP"):
         yield f"{where} % of {label}, worst seed", min(100 * a / b for a, b in zip(results["app"], results[name]))
@@ -177,3 +193,58 @@ def traffic(controller: Vantage, seconds: float, spec: str, pattern: str) -> Fig
     for load, label in ("idle", "alone"), ("small", "beside the streams"):
         for name in "ECMP", "app":
             yield f"{where} ms for a small flow {label}, {name}", statistics.median(results[f"{load} {name}"])
+
+
+def traffic_watch(controller: Vantage, seconds: float) -> Figures:
+    """what traffic-engineering costs with 100 switches and 1,000 hosts, of which none or 100 send much"""
+
+    def messages() -> int:
+        counters = ("ofproto_recv_openflow", "rconn_sent")
+        return sum(int(subprocess.check_output(["ovs-appctl", "coverage/read-counter", each])) for each in counters)
+
+    def measure(name: str) -> Figures:
+        time.sleep(seconds)
+        before, percent = messages(), controller.cpu_percent(seconds)
+        yield f"{name}: OpenFlow messages per second", (messages() - before) / seconds
+        yield f"{name}: CPU time, % of a core", percent
+        yield (
+            f"{name}: rules",
+            sum(int(ofctl("dump-aggregate", each.name).split("flow_count=")[1]) for each in net.switches),
+        )
+
+    def send(sources: list[tuple[socket.socket, str]]) -> None:
+        while not is_over.wait(0.5):
+            for source, receiver in sources:
+                source.sendto(bytes(1400), (receiver, 9))
+
+    is_over, chance = threading.Event(), random.Random(1)
+    with (
+        network(topology("torus,10,10"), controller) as emulation,
+        ThreadPoolExecutor() as pool,
+        contextlib.ExitStack() as stack,
+    ):
+        net = emulation.net
+        stack.callback(is_over.set)
+        for host in net.hosts:  # Nine further hosts share the port of each real one.
+            for i in range(9):
+                host.cmd(f"ip link add link {host.intf()} v{i} up type macvlan")
+        until("the hosts", lambda: len(json.loads(controller.call("/api/v1/hosts"))["hosts"]) >= 1000)
+        for switch in net.switches:  # At this speed, two packets a second make a large flow.
+            for interface in switch.intfList():
+                interface.params["bw"] = 0.2
+        cluster.store_bandwidths(controller.hosts[0], net.switches)
+        for load in "idle", "100 large flows":
+            if load != "idle":
+                sources = []
+                for host, receiver in zip(net.hosts, chance.sample(net.hosts, len(net.hosts))):
+                    host.setARP(receiver.IP(), receiver.MAC())
+                    stack.enter_context(socket_in(receiver, socket.SOCK_DGRAM)).bind(("", 9))
+                    sources.append((stack.enter_context(socket_in(host, socket.SOCK_DGRAM)), receiver.IP()))
+                pool.submit(send, sources)
+            for state in "stopped", "running":
+                controller.call(f"{APP}/state", "PUT", json.dumps({"state": state}).encode())
+                yield from measure(f"{load}, the app is {state}")
+        yield (
+            "large flows that the app steers",
+            sum(bool(each["path"]) for each in json.loads(controller.call("/api/v1/traffic"))["traffic"]),
+        )

@@ -33,6 +33,8 @@ apps:
     running: false
   segments:
     running: false
+  traffic-engineering:
+    running: false
 intents:
   pair:
     type: host-to-host

@@ -1,6 +1,5 @@
 package io.vantage.network;
 
-import java.util.List;
 import com.google.common.collect.Maps;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.AppStage;
@@ -12,9 +11,9 @@ import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.topology.Topology;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -94,18 +93,24 @@ public final class AppTables {
     Optional<Integer> unfit = of(view, app).filter(table -> AppStage.yields(table) != yields);
     if (unfit.isPresent() && hasRules(view, unfit.get())) {
       throw new CommandRejectedException(
-          "app %s has rules that differ in whether they yield to others. Stop it, and start it again".formatted(app));
+          "app %s has rules that differ in whether they yield to others. Stop it, and start it again"
+              .formatted(app));
     } else if (unfit.isPresent()) {
       return new NetworkCommand.RemoveConfiguration(KEY_PREFIX + unfit.get());
     }
     SortedMap<Integer, Claim> claims = claims(view);
-    List<Integer> fitting = numbers().filter(table -> AppStage.yields(table) == yields).boxed().toList();
+    List<Integer> fitting =
+        numbers().filter(table -> AppStage.yields(table) == yields).boxed().toList();
     String claim =
         new Claim(1 + claims.values().stream().mapToLong(Claim::number).max().orElse(0), app)
             .text();
     Optional<Integer> free =
         of(view, app)
-            .or(() -> fitting.stream().filter(table -> !claims.containsKey(table) && !hasRules(view, table)).findFirst());
+            .or(
+                () ->
+                    fitting.stream()
+                        .filter(table -> !claims.containsKey(table) && !hasRules(view, table))
+                        .findFirst());
     if (free.isPresent()) {
       return new NetworkCommand.InitializeConfiguration(KEY_PREFIX + free.get(), claim);
     }
@@ -123,7 +128,10 @@ public final class AppTables {
             () ->
                 new CommandRejectedException(
                     "no flow table is free for %s, because %d apps run or have rules. Stop one of them, or remove its rules: %s"
-                        .formatted(app, fitting.size(), String.join(", ", Maps.transformValues(rivals, Claim::app).values()))));
+                        .formatted(
+                            app,
+                            fitting.size(),
+                            String.join(", ", Maps.transformValues(rivals, Claim::app).values()))));
   }
 
   /** Returns whether any switch has a stored rule in a table, apart from its table-miss rule. */

@@ -17,6 +17,7 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Meter;
 import io.vantage.network.NetworkListener;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.path.LinkMetrics;
@@ -172,6 +173,11 @@ public interface AppContext {
    * with many rules. A failure is logged, and some of the rules may have been added anyway.
    */
   CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules);
+
+  /** Returns the rules that this app has added to a switch, each with its state. */
+  default List<FlowEntry> ownFlows(DatapathId dpid) {
+    return network().flows(dpid, entry -> entry.rule().owner().equals(name()));
+  }
 
   /** Removes flow rules. The future behaves like that of {@link #addFlows}. */
   CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> keys);

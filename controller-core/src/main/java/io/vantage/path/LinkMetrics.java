@@ -102,8 +102,8 @@ public final class LinkMetrics {
   }
 
   /**
-   * Returns the traffic in the link's direction. Unless these metrics come from {@code AppContext.linkMetrics}, it is accurate to 1 Mbit/s or a quarter, and up to twelve seconds
-   * old.
+   * Returns the traffic in the link's direction. Unless these metrics come from {@code
+   * AppContext.linkMetrics}, it is accurate to 1 Mbit/s or a quarter, and up to twelve seconds old.
    */
   public long loadKbps(Link link) {
     return currentLoads.getOrDefault(
@@ -118,7 +118,11 @@ public final class LinkMetrics {
     return setting(Setting.CAPACITY_MBPS, link, Constraints.MAX_BANDWIDTH_MBPS)
         .map(mbps -> mbps * 1_000)
         .or(() -> declaredKbps(link.from()))
-        .or(() -> Stream.of(link.from(), link.to()).flatMap(port -> speedKbps(port).stream()).min(Long::compare));
+        .or(
+            () ->
+                Stream.of(link.from(), link.to())
+                    .flatMap(port -> speedKbps(port).stream())
+                    .min(Long::compare));
   }
 
   /** Returns how much a port can send, for example to a host: its declared bandwidth or speed. */
@@ -128,11 +132,15 @@ public final class LinkMetrics {
 
   private Optional<Long> declaredKbps(ConnectPoint port) {
     String key = "bandwidth-kbps." + port.dpid() + "." + Integer.toUnsignedString(port.port());
-    return Optional.ofNullable(configuration.get(key)).map(Longs::tryParse).filter(kbps -> kbps > 0);
+    return Optional.ofNullable(configuration.get(key))
+        .map(Longs::tryParse)
+        .filter(kbps -> kbps > 0);
   }
 
   private Optional<Long> speedKbps(ConnectPoint port) {
-    return Optional.ofNullable(topology.ports().get(port)).map(Port::speedKbps).filter(kbps -> kbps > 0);
+    return Optional.ofNullable(topology.ports().get(port))
+        .map(Port::speedKbps)
+        .filter(kbps -> kbps > 0);
   }
 
   /** Returns the weight that a user has set, or 1. */

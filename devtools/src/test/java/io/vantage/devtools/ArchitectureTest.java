@@ -102,7 +102,7 @@ class ArchitectureTest {
               DEVTOOLS)
           .and()
           .haveNameNotMatching(
-              ".*\\.(FlowRule|DesiredStore|FragmentRules|SecondPass|RuleConflicts|Policy|UpgradeGracePeriod)")
+              ".*\\.(FlowRule|DesiredStore|FragmentRules|SecondPass|RuleConflicts|Policy|Steering|UpgradeGracePeriod)")
           .should()
           .callMethod(FlowRule.class, "purpose");
 

@@ -1,10 +1,10 @@
 package io.vantage.apps.fragments;
 
-import io.vantage.model.packet.FragmentLabel;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Fragment;
+import io.vantage.model.packet.FragmentLabel;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader;

@@ -2,13 +2,13 @@ package io.vantage.apps.fragments;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.acl.Acl;
-import io.vantage.model.packet.FragmentLabel;
 import io.vantage.apps.policy.FragmentRules;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.portsecurity.PortSecurity;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.packet.FragmentLabel;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowEntry;

@@ -1,13 +1,12 @@
 package io.vantage.apps.policy;
 
-import io.vantage.model.packet.FragmentLabel;
-import io.vantage.northbound.PacketKind;
 import com.google.common.collect.Sets;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.Fragment;
+import io.vantage.model.packet.FragmentLabel;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowKey;
@@ -17,6 +16,7 @@ import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketInterceptor;
+import io.vantage.northbound.PacketKind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -209,7 +209,10 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
     return builder
         .idleTimeoutSeconds(0)
         .hardTimeoutSeconds(0)
-        .cookie(RuleList.isPolicyRule(rule) || rule.cookie() == PacketKind.REQUEST_COOKIE ? rule.cookie() : 0)
+        .cookie(
+            RuleList.isPolicyRule(rule) || rule.cookie() == PacketKind.REQUEST_COOKIE
+                ? rule.cookie()
+                : 0)
         .build();
   }
 

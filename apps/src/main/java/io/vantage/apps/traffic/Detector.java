@@ -1,37 +1,36 @@
 package io.vantage.apps.traffic;
 
-import io.vantage.model.rule.MatchField;
-import java.util.HashSet;
-import java.util.HashMap;
-import io.vantage.path.LinkMetrics;
-import java.util.ArrayList;
-import io.vantage.network.topology.Topology;
-import io.vantage.model.SwitchInfo;
-import java.util.stream.IntStream;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
-import java.time.Duration;
-import java.util.stream.Collectors;
+import io.vantage.model.SwitchInfo;
+import io.vantage.model.counters.Counters;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.counters.PortCounters;
 import io.vantage.model.packet.PacketFields;
-import java.util.LinkedHashMap;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
-import io.vantage.model.counters.FlowCounters;
-import io.vantage.model.packet.PacketIn;
-import java.util.Map;
-import io.vantage.model.ConnectPoint;
-import java.util.List;
-import java.util.Set;
+import io.vantage.model.rule.MatchField;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
-import io.vantage.model.DatapathId;
-import io.vantage.model.counters.PortCounters;
 import io.vantage.northbound.AppMap;
-import java.util.stream.Stream;
-import java.time.Instant;
-import io.vantage.model.rule.FlowKey;
-import java.util.concurrent.CompletableFuture;
-
-import io.vantage.model.counters.Counters;
 import io.vantage.northbound.Switch;
+import io.vantage.path.LinkMetrics;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Finds the large flows at the switches that this replica leads, and publishes them in a map. It
@@ -50,13 +49,21 @@ final class Detector {
   private static final int RULE_SECONDS = 10;
   private static final int NEW_FLOWS_PER_PORT_AND_POLL = 32;
   private static final int LARGE_FLOWS_PER_SWITCH = 150;
+  private static final int MAX_ACKNOWLEDGEMENT_BYTES = 130;
 
-  /** A flow is large after this many fast polls in a row, and small again after as many slow ones. */
+  /**
+   * A flow is large after this many fast polls in a row, and small again after as many slow ones.
+   */
   private static final int POLLS_TO_DECIDE = 2;
 
   private static final List<Match> SAMPLED =
       Stream.of(MatchField.IPV4, MatchField.IPV6)
-          .flatMap(ip -> Stream.of(MatchField.TCP, MatchField.UDP).map(transport -> Match.of(MatchField.UNICAST, ip, transport, LargeFlow.WHOLE)))
+          .flatMap(
+              ip ->
+                  Stream.of(MatchField.TCP, MatchField.UDP)
+                      .map(
+                          transport ->
+                              Match.of(MatchField.UNICAST, ip, transport, LargeFlow.WHOLE)))
           .toList();
 
   double largeShare;
@@ -88,7 +95,8 @@ final class Detector {
     /** A large flow stays large down to a tenth of the threshold, because others may squeeze it. */
     void add(double measuredKbps, double thresholdKbps) {
       kbps = isLarge ? 0.7 * kbps + 0.3 * measuredKbps : measuredKbps;
-      boolean isContrary = isLarge ? measuredKbps < thresholdKbps / 10 : measuredKbps >= thresholdKbps;
+      boolean isContrary =
+          isLarge ? measuredKbps < thresholdKbps / 10 : measuredKbps >= thresholdKbps;
       contraryPolls = isContrary ? contraryPolls + 1 : 0;
       if (contraryPolls == POLLS_TO_DECIDE) {
         isLarge = !isLarge;
@@ -106,11 +114,17 @@ final class Detector {
     Topology topology = context.network().topology();
     LinkMetrics metrics = LinkMetrics.of(context.network());
     double thresholdKbps =
-        largeShare * topology.links().stream().flatMap(link -> metrics.capacityKbps(link).stream()).min(Long::compare).orElse(Planner.UNKNOWN_KBPS);
-    Set<DatapathId> withHosts = topology.hosts().stream().map(host -> host.location().dpid()).collect(Collectors.toSet());
+        largeShare
+            * topology.links().stream()
+                .flatMap(link -> metrics.capacityKbps(link).stream())
+                .min(Long::compare)
+                .orElse(Planner.UNKNOWN_KBPS);
+    Set<DatapathId> withHosts =
+        topology.hosts().stream().map(host -> host.location().dpid()).collect(Collectors.toSet());
     switches.keySet().removeIf(dpid -> context.switchOf(dpid).isEmpty());
     for (SwitchInfo sw : topology.switches().values()) {
-      boolean isWanted = withHosts.contains(sw.id()) || published.get(sw.id().toString()).isPresent();
+      boolean isWanted =
+          withHosts.contains(sw.id()) || published.get(sw.id().toString()).isPresent();
       if (isWanted && sw.hasAppTables() && context.switchOf(sw.id()).isPresent()) {
         poll(sw.id(), switches.computeIfAbsent(sw.id(), this::takeOver), thresholdKbps);
       }
@@ -139,16 +153,20 @@ final class Detector {
     return sw;
   }
 
-  private CompletableFuture<Void> follow(DatapathId dpid, Watched sw, Counters<PortCounters> ports, double thresholdKbps) {
+  private CompletableFuture<Void> follow(
+      DatapathId dpid, Watched sw, Counters<PortCounters> ports, double thresholdKbps) {
     Map<Integer, Long> before = sw.portBytes;
     double millis = before.isEmpty() ? 0 : Duration.between(sw.readAt, ports.time()).toMillis();
-    sw.portBytes = ports.items().stream().collect(Collectors.toMap(PortCounters::port, PortCounters::receivedBytes, Math::max));
+    sw.portBytes =
+        ports.items().stream()
+            .collect(Collectors.toMap(PortCounters::port, PortCounters::receivedBytes, Math::max));
     sw.readAt = ports.time();
     List<ConnectPoint> busy = new ArrayList<>();
     sw.portBytes.forEach(
         (number, bytes) -> {
           ConnectPoint port = new ConnectPoint(dpid, number);
-          if (8 * (bytes - before.getOrDefault(number, bytes)) > thresholdKbps * millis && context.paths().isEdge(port)) {
+          if (8 * (bytes - before.getOrDefault(number, bytes)) > thresholdKbps * millis
+              && context.paths().isEdge(port)) {
             busy.add(port);
           }
         });
@@ -171,31 +189,59 @@ final class Detector {
     Map<Match, Double> kbps = new HashMap<>();
     for (FlowCounters now : rules) {
       ConnectPoint port = LargeFlow.entranceOf(now.rule());
-      if (now.rule().priority() != SAMPLING_PRIORITY && context.paths().isEdge(port)) {
+      if (now.rule().priority() != SAMPLING_PRIORITY
+          && !isAcknowledgements(now)
+          && context.paths().isEdge(port)) {
         FlowCounters last = sw.rules.get(now.rule().key());
         boolean isNew = last == null || last.bytes() > now.bytes();
         double bits = 8.0 * (isNew ? now.bytes() : now.bytes() - last.bytes());
         Match headers = LargeFlow.headersOf(now.rule());
-        kbps.merge(headers, bits / Math.max(isNew ? now.durationMillis() : 1, Math.max(1, millis)), Double::sum);
+        kbps.merge(
+            headers,
+            bits / Math.max(isNew ? now.durationMillis() : 1, Math.max(1, millis)),
+            Double::sum);
         sw.flows.computeIfAbsent(headers, any -> new Rate(port));
       }
     }
-    sw.rules = rules.stream().collect(Collectors.toMap(each -> each.rule().key(), each -> each, (a, b) -> a));
+    sw.rules =
+        rules.stream()
+            .collect(Collectors.toMap(each -> each.rule().key(), each -> each, (a, b) -> a));
     sw.flows.forEach((headers, rate) -> rate.add(kbps.getOrDefault(headers, 0.0), thresholdKbps));
-    sw.flows.entrySet().removeIf(each -> !each.getValue().isLarge && !kbps.containsKey(each.getKey()));
+    sw.flows
+        .entrySet()
+        .removeIf(each -> !each.getValue().isLarge && !kbps.containsKey(each.getKey()));
+  }
+
+  /** The acknowledgements of a fast flow can add up, but they would not use more room. */
+  private static boolean isAcknowledgements(FlowCounters counted) {
+    return counted.rule().match().fields().contains(MatchField.TCP)
+        && counted.bytes() < MAX_ACKNOWLEDGEMENT_BYTES * counted.packets();
   }
 
   private static void sample(Switch connected, Watched sw, List<ConnectPoint> ports) {
     Set<Match> present = sw.rules.keySet().stream().map(FlowKey::match).collect(Collectors.toSet());
-    ports.stream().flatMap(Detector::samplingRules).filter(rule -> !present.contains(rule.match())).forEach(connected::installEphemeral);
+    ports.stream()
+        .flatMap(Detector::samplingRules)
+        .filter(rule -> !present.contains(rule.match()))
+        .forEach(connected::installEphemeral);
   }
 
   private static Stream<FlowRule> samplingRules(ConnectPoint port) {
     return SAMPLED.stream()
-        .map(match -> LargeFlow.ruleAt(port, match).priority(SAMPLING_PRIORITY).cookie(SAMPLE_COOKIE).hardTimeoutSeconds(RULE_SECONDS).output(PortNumbers.CONTROLLER).allow().build());
+        .map(
+            match ->
+                LargeFlow.ruleAt(port, match)
+                    .priority(SAMPLING_PRIORITY)
+                    .cookie(SAMPLE_COOKIE)
+                    .hardTimeoutSeconds(RULE_SECONDS)
+                    .output(PortNumbers.CONTROLLER)
+                    .allow()
+                    .build());
   }
 
-  /** Counts the flow of a sample. A host with too many new flows is left alone until the next poll. */
+  /**
+   * Counts the flow of a sample. A host with too many new flows is left alone until the next poll.
+   */
   boolean onSample(PacketIn packet, Switch from) {
     Watched sw = switches.get(packet.dpid());
     if (sw == null || (packet.cookie() & 0xff_ffff) != SAMPLE_COOKIE) {
@@ -205,7 +251,12 @@ final class Detector {
     Match headers = LargeFlow.headersOf(new PacketFields(packet));
     if (seen.size() < NEW_FLOWS_PER_PORT_AND_POLL && seen.add(headers)) {
       from.installEphemeral(
-          LargeFlow.ruleAt(packet.receivedAt(), headers).priority(COUNTING_PRIORITY).idleTimeoutSeconds(RULE_SECONDS / 3).hardTimeoutSeconds(RULE_SECONDS).count().build());
+          LargeFlow.ruleAt(packet.receivedAt(), headers)
+              .priority(COUNTING_PRIORITY)
+              .idleTimeoutSeconds(RULE_SECONDS / 3)
+              .hardTimeoutSeconds(RULE_SECONDS)
+              .count()
+              .build());
       if (seen.size() == NEW_FLOWS_PER_PORT_AND_POLL) {
         samplingRules(packet.receivedAt()).forEach(from::removeEphemeral);
       }
@@ -219,15 +270,25 @@ final class Detector {
         sw.flows.entrySet().stream()
             .filter(each -> each.getValue().isLarge)
             .limit(LARGE_FLOWS_PER_SWITCH)
-            .map(each -> new LargeFlow(each.getValue().ingress, each.getKey(), Math.round(each.getValue().kbps)))
+            .map(
+                each ->
+                    new LargeFlow(
+                        each.getValue().ingress, each.getKey(), Math.round(each.getValue().kbps)))
             .toList();
     List<LargeFlow> old = published.get(dpid.toString()).orElse(List.of());
     boolean isSimilar =
         old.size() == large.size()
             && IntStream.range(0, old.size())
-                .allMatch(i -> old.get(i).headers().equals(large.get(i).headers()) && Math.abs(old.get(i).kbps() - large.get(i).kbps()) <= old.get(i).kbps() / 5);
+                .allMatch(
+                    i ->
+                        old.get(i).headers().equals(large.get(i).headers())
+                            && Math.abs(old.get(i).kbps() - large.get(i).kbps())
+                                <= old.get(i).kbps() / 5);
     if (!isSimilar) {
-      var unused = large.isEmpty() ? published.remove(dpid.toString()) : published.put(dpid.toString(), large);
+      var unused =
+          large.isEmpty()
+              ? published.remove(dpid.toString())
+              : published.put(dpid.toString(), large);
     }
   }
 }

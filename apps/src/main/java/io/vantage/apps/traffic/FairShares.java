@@ -1,8 +1,8 @@
 package io.vantage.apps.traffic;
 
 import java.util.HashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Predicts the rates of flows that share links. It assumes max-min fairness, which TCP comes close
@@ -24,7 +24,9 @@ final class FairShares<L> {
     return links.stream().mapToInt(numbers::get).toArray();
   }
 
-  /** Raises all rates together, and freezes each at its demand, or when one of its links is full. */
+  /**
+   * Raises all rates together, and freezes each at its demand, or when one of its links is full.
+   */
   double[] rates(int[][] routes, double[] demands) {
     double[] left = capacities.clone();
     int[] users = new int[left.length];

@@ -1,22 +1,21 @@
 package io.vantage.apps.traffic;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import io.vantage.model.Host;
-import io.vantage.model.DatapathId;
-import io.vantage.model.text.RuleText;
-import java.util.stream.Stream;
-import io.vantage.model.rule.MatchField;
-import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.Field;
-import io.vantage.model.rule.Match;
 import io.vantage.model.ConnectPoint;
-import java.util.List;
-import io.vantage.network.topology.Topology;
-import java.util.Optional;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Host;
 import io.vantage.model.packet.PacketFields;
-
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
+import io.vantage.model.text.RuleText;
 import io.vantage.network.topology.HostKey;
+import io.vantage.network.topology.Topology;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One direction of a TCP or UDP connection that sends much.
@@ -44,7 +43,8 @@ record LargeFlow(ConnectPoint ingress, Match headers, long kbps) {
 
   /** Returns the headers of the flow for which a rule is. */
   static Match headersOf(FlowRule rule) {
-    return new Match(rule.match().fields().stream().filter(each -> each.field() != Field.IN_PORT).toList());
+    return new Match(
+        rule.match().fields().stream().filter(each -> each.field() != Field.IN_PORT).toList());
   }
 
   /** Returns the port at which a rule expects its flow. */
@@ -78,13 +78,20 @@ record LargeFlow(ConnectPoint ingress, Match headers, long kbps) {
 
   private String endpoint(List<Field> fields) {
     List<MatchField> found = fields.stream().flatMap(each -> headers.get(each).stream()).toList();
-    return (found.get(0).isIpv6() ? "[%s]:%s" : "%s:%s").formatted(found.get(0).text(), found.get(1).text());
+    return (found.get(0).isIpv6() ? "[%s]:%s" : "%s:%s")
+        .formatted(found.get(0).text(), found.get(1).text());
   }
 
   /** Returns a line for each flow: its switch, its rate, and a rule that matches it. */
   static String write(List<LargeFlow> flows) {
     return flows.stream()
-        .map(flow -> flow.ingress.dpid() + " " + flow.kbps + " " + RuleText.text(ruleAt(flow.ingress, flow.headers).build()))
+        .map(
+            flow ->
+                flow.ingress.dpid()
+                    + " "
+                    + flow.kbps
+                    + " "
+                    + RuleText.text(ruleAt(flow.ingress, flow.headers).build()))
         .collect(Collectors.joining("\n"));
   }
 

@@ -1,38 +1,37 @@
 package io.vantage.apps.traffic;
 
-import java.util.LinkedHashMap;
+import io.vantage.apps.traffic.FlowPlacement.Demand;
+import io.vantage.apps.traffic.Steering.Route;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.Link;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.network.topology.Topology;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.AppMap;
+import io.vantage.path.LinkMetrics;
+import io.vantage.path.Metric;
+import io.vantage.path.Path;
+import io.vantage.path.WeightedPaths;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import io.vantage.model.rule.FlowRule;
-import java.util.HashSet;
 import java.util.HashMap;
-import java.util.ArrayList;
-import io.vantage.path.Metric;
-import java.util.stream.IntStream;
-import java.util.Locale;
-import java.util.function.Predicate;
-import java.util.TreeMap;
-import io.vantage.path.WeightedPaths;
-import io.vantage.model.ConnectPoint;
-import java.util.Optional;
-import io.vantage.model.rule.Match;
-import io.vantage.model.Link;
-import io.vantage.path.LinkMetrics;
-import java.util.function.Function;
-import io.vantage.network.topology.Topology;
-import java.util.Set;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import io.vantage.northbound.AppContext;
-import java.time.Duration;
-import io.vantage.northbound.AppMap;
-
-import io.vantage.apps.traffic.Placement.Demand;
-import io.vantage.apps.traffic.Steering.Route;
-import io.vantage.path.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
- * Estimates the demands of the large flows, asks the {@link Placement} for their paths, and changes
+ * Estimates the demands of the large flows, asks the {@link FlowPlacement} for their paths, and changes
  * the rules step by step. It acts only on the cluster's leader. A new leader reads the present
  * paths from the rules, so nothing else needs to be stored.
  */
@@ -49,7 +48,7 @@ final class Planner {
 
   private final AppContext context;
   private final AppMap<List<LargeFlow>> published;
-  private final Placement placement;
+  private final FlowPlacement placement;
   private final Map<List<ConnectPoint>, List<Path>> pathsByEnds = new HashMap<>();
   private int pathCount;
   private Set<Link> links = Set.of();
@@ -62,7 +61,7 @@ final class Planner {
   private boolean isStepping;
   private boolean hasRules;
 
-  Planner(AppContext context, AppMap<List<LargeFlow>> published, Placement placement) {
+  Planner(AppContext context, AppMap<List<LargeFlow>> published, FlowPlacement placement) {
     this.context = context;
     this.published = published;
     this.placement = placement;
@@ -114,7 +113,10 @@ final class Planner {
       var unused =
           context
               .addFlows(next)
-              .thenCompose(done -> context.whenInstalled(next.stream().map(FlowRule::key).toList(), CONFIRM_TIMEOUT))
+              .thenCompose(
+                  done ->
+                      context.whenInstalled(
+                          next.stream().map(FlowRule::key).toList(), CONFIRM_TIMEOUT))
               .whenComplete(
                   (refused, error) -> {
                     isStepping = false;
@@ -136,7 +138,8 @@ final class Planner {
     for (int i = 0; i < flows.size(); i++) {
       LargeFlow flow = flows.get(i);
       List<Path> paths = pathsOf.apply(flow);
-      Optional<Route> old = Optional.ofNullable(routes.get(flow.headers())).or(() -> rules.routeOf(flow));
+      Optional<Route> old =
+          Optional.ofNullable(routes.get(flow.headers())).or(() -> rules.routeOf(flow));
       old.ifPresent(route -> before.put(flow.headers(), route));
       if (!paths.isEmpty() && !paths.get(0).links().isEmpty()) {
         demands.put(flow, new Demand(kbps[i], paths, old.map(Route::path).filter(paths::contains)));
@@ -148,7 +151,11 @@ final class Planner {
         (flow, demand) -> {
           now.add(List.of(flow.headers(), demand.kbps(), demand.paths()));
           for (Path path : demand.paths()) {
-            path.links().forEach(link -> capacities.computeIfAbsent(link, any -> (double) metrics.capacityKbps(link).orElse(UNKNOWN_KBPS)));
+            path.links()
+                .forEach(
+                    link ->
+                        capacities.computeIfAbsent(
+                            link, any -> (double) metrics.capacityKbps(link).orElse(UNKNOWN_KBPS)));
           }
         });
     if (!situation.equals(Optional.of(now))) {
@@ -161,7 +168,8 @@ final class Planner {
    * Returns what each flow would send if only the links of its hosts held it back (Hedera, section
    * 4.2). The measured rate of TCP would hide that, because TCP slows down on a full link.
    */
-  private static double[] naturalDemands(List<LargeFlow> flows, Topology topology, LinkMetrics metrics) {
+  private static double[] naturalDemands(
+      List<LargeFlow> flows, Topology topology, LinkMetrics metrics) {
     Map<Link, Double> capacities = new HashMap<>();
     List<List<Link>> hostLinks = new ArrayList<>();
     for (LargeFlow flow : flows) {
@@ -175,14 +183,25 @@ final class Planner {
     FairShares<Link> shares = new FairShares<>(capacities);
     return shares.rates(
         hostLinks.stream().map(shares::route).toArray(int[][]::new),
-        flows.stream().mapToDouble(flow -> flow.isTcp() ? Double.MAX_VALUE : UDP_HEADROOM * Math.max(1, flow.kbps())).toArray());
+        flows.stream()
+            .mapToDouble(
+                flow -> flow.isTcp() ? Double.MAX_VALUE : UDP_HEADROOM * Math.max(1, flow.kbps()))
+            .toArray());
   }
 
   /** Paths use only plain cables between switches on which the app has a table. */
   private Function<LargeFlow, List<Path>> pathFinder(Topology topology, LinkMetrics metrics) {
     Predicate<ConnectPoint> isUsable =
-        port -> topology.isInService(port) && topology.switches().get(port.dpid()).hasAppTables() && topology.portAndNeighbours(port).size() == 2;
-    Topology usable = topology.filterLinks(link -> isUsable.test(link.from()) && isUsable.test(link.to()) && topology.links().contains(link.reversed()));
+        port ->
+            topology.isInService(port)
+                && topology.switches().get(port.dpid()).hasAppTables()
+                && topology.portAndNeighbours(port).size() == 2;
+    Topology usable =
+        topology.filterLinks(
+            link ->
+                isUsable.test(link.from())
+                    && isUsable.test(link.to())
+                    && topology.links().contains(link.reversed()));
     if (!usable.links().equals(links) || pathsByEnds.size() > 10_000) {
       links = usable.links();
       pathsByEnds.clear();
@@ -194,24 +213,33 @@ final class Planner {
             ends -> finder.shortest(ends.get(0), ends.get(1), pathCount));
   }
 
-  private Map<Match, Route> place(Map<LargeFlow, Demand> byFlow, Map<Link, Double> capacities, Map<Match, Route> before) {
+  private Map<Match, Route> place(
+      Map<LargeFlow, Demand> byFlow, Map<Link, Double> capacities, Map<Match, Route> before) {
     List<Demand> demands = List.copyOf(byFlow.values());
     List<Path> paths = placement.place(demands, Collections.unmodifiableMap(capacities));
-    if (paths.size() != demands.size() || IntStream.range(0, paths.size()).anyMatch(i -> !demands.get(i).paths().contains(paths.get(i)))) {
+    if (paths.size() != demands.size()
+        || IntStream.range(0, paths.size())
+            .anyMatch(i -> !demands.get(i).paths().contains(paths.get(i)))) {
       throw new IllegalStateException("the placement must return one of its paths for each flow");
     }
     FairShares<Link> shares = new FairShares<>(capacities);
     double[] kbps = demands.stream().mapToDouble(Demand::kbps).toArray();
     int[][] unmoved = new int[kbps.length][];
-    Arrays.setAll(unmoved, i -> shares.route(demands.get(i).current().orElse(paths.get(i)).links()));
+    Arrays.setAll(
+        unmoved, i -> shares.route(demands.get(i).current().orElse(paths.get(i)).links()));
     double[] oldRates = shares.rates(unmoved, kbps);
-    double[] rates = shares.rates(paths.stream().map(path -> shares.route(path.links())).toArray(int[][]::new), kbps);
+    double[] rates =
+        shares.rates(
+            paths.stream().map(path -> shares.route(path.links())).toArray(int[][]::new), kbps);
     Map<Match, Route> placed = new HashMap<>();
     for (LargeFlow flow : byFlow.keySet()) {
       int i = placed.size();
       Optional<Route> old = Optional.ofNullable(before.get(flow.headers()));
       String reason = reason(demands.get(i), old.isEmpty(), oldRates[i] / 1e3, rates[i] / 1e3);
-      placed.put(flow.headers(), old.filter(route -> route.path().equals(paths.get(i))).orElse(new Route(paths.get(i), reason)));
+      placed.put(
+          flow.headers(),
+          old.filter(route -> route.path().equals(paths.get(i)))
+              .orElse(new Route(paths.get(i), reason)));
     }
     return placed;
   }

@@ -1,28 +1,27 @@
 package io.vantage.apps.traffic;
 
-import io.vantage.model.rule.Action;
-import io.vantage.network.NetworkView;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.ArrayList;
-import io.vantage.network.ProtectedPorts;
-import io.vantage.model.DatapathId;
-import io.vantage.model.rule.FlowRule;
-import java.util.List;
-import java.util.Optional;
-import io.vantage.model.rule.FlowKey;
-import io.vantage.northbound.AppContext;
-import io.vantage.model.Link;
-import java.util.stream.Stream;
-import io.vantage.model.rule.FlowState;
-import java.util.Set;
-import io.vantage.model.rule.FlowEntry;
-import io.vantage.network.topology.Topology;
-import io.vantage.model.rule.Match;
 import io.vantage.model.ConnectPoint;
-import java.util.Map;
-
+import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
+import io.vantage.network.NetworkView;
+import io.vantage.network.ProtectedPorts;
+import io.vantage.network.topology.Topology;
+import io.vantage.northbound.AppContext;
 import io.vantage.path.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of the rules that steer flows, which tells how to change them without a loop.
@@ -33,7 +32,10 @@ import io.vantage.path.Path;
  *
  * @param rules by the headers of their flows, and then by the ports where they expect them
  */
-record Steering(Map<Match, Map<ConnectPoint, FlowEntry>> rules, Topology topology, Set<ConnectPoint> protectedPorts) {
+record Steering(
+    Map<Match, Map<ConnectPoint, FlowEntry>> rules,
+    Topology topology,
+    Set<ConnectPoint> protectedPorts) {
 
   /** The path of a flow, and why it has got that path. */
   record Route(Path path, String reason) {
@@ -48,10 +50,12 @@ record Steering(Map<Match, Map<ConnectPoint, FlowEntry>> rules, Topology topolog
     Topology topology = view.topology();
     Map<Match, Map<ConnectPoint, FlowEntry>> rules = new HashMap<>();
     for (DatapathId dpid : topology.switches().keySet()) {
-      for (FlowEntry entry : view.flows(dpid, each -> each.rule().owner().equals(context.name()))) {
+      for (FlowEntry entry : context.ownFlows(dpid)) {
         // A disconnected switch would never confirm the removal.
         if (entry.state() != FlowState.PENDING_REMOVE || topology.connected().contains(dpid)) {
-          rules.computeIfAbsent(LargeFlow.headersOf(entry.rule()), any -> new HashMap<>()).put(LargeFlow.entranceOf(entry.rule()), entry);
+          rules
+              .computeIfAbsent(LargeFlow.headersOf(entry.rule()), any -> new HashMap<>())
+              .put(LargeFlow.entranceOf(entry.rule()), entry);
         }
       }
     }
@@ -66,7 +70,8 @@ record Steering(Map<Match, Map<ConnectPoint, FlowEntry>> rules, Topology topolog
   Optional<Route> routeOf(LargeFlow flow) {
     Map<ConnectPoint, FlowEntry> own = rules.getOrDefault(flow.headers(), Map.of());
     List<Link> links = new ArrayList<>();
-    for (FlowEntry hop = own.get(flow.ingress()); hop != null && hop.state() == FlowState.ADDED && links.size() < own.size(); ) {
+    for (FlowEntry hop = own.get(flow.ingress());
+        hop != null && hop.state() == FlowState.ADDED && links.size() < own.size(); ) {
       Optional<Link> link = linkOf(hop.rule());
       if (link.isEmpty()) {
         Path path = new Path(flow.ingress(), exitOf(hop.rule()), links);
@@ -97,8 +102,10 @@ record Steering(Map<Match, Map<ConnectPoint, FlowEntry>> rules, Topology topolog
     rules.forEach(
         (headers, own) -> {
           Set<ConnectPoint> used = new HashSet<>();
-          Optional.ofNullable(routes.get(headers)).ifPresent(route -> route.entrances().forEach(used::add));
-          own.values().forEach(entry -> linkOf(entry.rule()).ifPresent(link -> used.add(link.to())));
+          Optional.ofNullable(routes.get(headers))
+              .ifPresent(route -> route.entrances().forEach(used::add));
+          own.values()
+              .forEach(entry -> linkOf(entry.rule()).ifPresent(link -> used.add(link.to())));
           own.forEach(
               (entrance, entry) -> {
                 if (!used.contains(entrance) && entry.state() != FlowState.PENDING_REMOVE) {
@@ -109,15 +116,21 @@ record Steering(Map<Match, Map<ConnectPoint, FlowEntry>> rules, Topology topolog
     return unused;
   }
 
-  /** The rules use the detours of the app "forwarding", and keep their output port in the cookie. */
+  /**
+   * The rules use the detours of the app "forwarding", and keep their output port in the cookie.
+   */
   private List<FlowRule> rulesFor(Match headers, Route route) {
     List<ConnectPoint> entrances = route.entrances().toList();
     List<FlowRule> hops = new ArrayList<>();
     for (int i = 0; i < entrances.size(); i++) {
-      ConnectPoint exit = i < route.path.links().size() ? route.path.links().get(i).from() : route.path.to();
+      ConnectPoint exit =
+          i < route.path.links().size() ? route.path.links().get(i).from() : route.path.to();
       hops.add(
           LargeFlow.ruleAt(entrances.get(i), headers)
-              .actions(protectedPorts.contains(exit) ? ProtectedPorts.output(exit.port()) : new Action.Output(exit.port()))
+              .actions(
+                  protectedPorts.contains(exit)
+                      ? ProtectedPorts.output(exit.port())
+                      : new Action.Output(exit.port()))
               .cookie(Integer.toUnsignedLong(exit.port()))
               .purpose(i == 0 ? route.reason : "path of a large flow")
               .build());
@@ -129,7 +142,10 @@ record Steering(Map<Match, Map<ConnectPoint, FlowEntry>> rules, Topology topolog
   private Optional<FlowState> stateOf(FlowRule rule) {
     return Optional.ofNullable(rules.get(LargeFlow.headersOf(rule)))
         .map(own -> own.get(LargeFlow.entranceOf(rule)))
-        .filter(entry -> entry.rule().actions().equals(rule.actions()) && entry.rule().purpose().equals(rule.purpose()))
+        .filter(
+            entry ->
+                entry.rule().actions().equals(rule.actions())
+                    && entry.rule().purpose().equals(rule.purpose()))
         .map(FlowEntry::state)
         .filter(state -> state != FlowState.PENDING_REMOVE);
   }
@@ -140,7 +156,9 @@ record Steering(Map<Match, Map<ConnectPoint, FlowEntry>> rules, Topology topolog
 
   /** A failed link counts too, because its detour may carry the flow. */
   private Optional<Link> linkOf(FlowRule rule) {
-    return Stream.concat(topology.linksFrom(rule.dpid()).stream(), topology.failedLinksFrom(rule.dpid()).stream())
+    return Stream.concat(
+            topology.linksFrom(rule.dpid()).stream(),
+            topology.failedLinksFrom(rule.dpid()).stream())
         .filter(link -> link.from().equals(exitOf(rule)))
         .findFirst();
   }

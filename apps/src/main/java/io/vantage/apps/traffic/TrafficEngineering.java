@@ -1,22 +1,20 @@
 package io.vantage.apps.traffic;
 
+import io.vantage.annotation.PublicApi;
 import io.vantage.network.NetworkEvent;
-import java.util.ArrayList;
-import java.util.Optional;
+import io.vantage.northbound.App;
+import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import java.time.Duration;
-import io.vantage.northbound.AppContext;
-import io.vantage.annotation.PublicApi;
-import io.vantage.northbound.App;
+import java.util.ArrayList;
 import java.util.List;
-
-import java.util.function.Function;
+import java.util.Optional;
 
 /**
  * Finds large flows, and moves them to paths with room, as Hedera does (Al-Fares and others, NSDI
  * 2010). All other traffic stays with the app "forwarding".
  *
- * <p>To try a {@link Placement} of your own, install a subclass:
+ * <p>To try a {@link FlowPlacement} of your own, install a subclass:
  *
  * <pre>{@code
  * public class MyApp extends TrafficEngineering {
@@ -31,7 +29,7 @@ public class TrafficEngineering implements App {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final String name;
-  private final Placement placement;
+  private final FlowPlacement placement;
 
   /**
    * The settings of the app.
@@ -55,7 +53,7 @@ public class TrafficEngineering implements App {
   private record Listed(
       String protocol, String from, String to, double mbps, List<String> path, String reason) {}
 
-  public TrafficEngineering(String name, Placement placement) {
+  public TrafficEngineering(String name, FlowPlacement placement) {
     this.name = name;
     this.placement = placement;
   }
@@ -93,7 +91,8 @@ public class TrafficEngineering implements App {
     bySwitch.onChange((sw, flows) -> planner.updateSoon());
     context.onEvent(
         (partition, index, event) -> {
-          if (event instanceof NetworkEvent.LinkChanged || event instanceof NetworkEvent.SwitchChanged) {
+          if (event instanceof NetworkEvent.LinkChanged
+              || event instanceof NetworkEvent.SwitchChanged) {
             planner.updateSoon();
           }
         });
@@ -110,7 +109,10 @@ public class TrafficEngineering implements App {
               flow.sender(),
               flow.receiver(),
               flow.kbps() / 1e3,
-              route.stream().flatMap(Steering.Route::entrances).map(port -> port.dpid().toString()).toList(),
+              route.stream()
+                  .flatMap(Steering.Route::entrances)
+                  .map(port -> port.dpid().toString())
+                  .toList(),
               route.map(Steering.Route::reason).orElse("it is left to the app forwarding")));
     }
     return list;

@@ -1,11 +1,11 @@
 package io.vantage.apps.traffic;
 
-import io.vantage.northbound.InternalApp;
-import io.vantage.northbound.App;
 import com.google.auto.service.AutoService;
+import io.vantage.northbound.App;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.util.List;
 import java.util.Optional;
-import io.vantage.northbound.InternalContext;
 
 /** Registers {@link TrafficEngineering} as a built-in app, so that it needs no installation. */
 @AutoService(App.class)

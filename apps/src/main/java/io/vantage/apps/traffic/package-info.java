@@ -3,7 +3,7 @@
  * the published API, so it can serve as a model for an app of your own.
  *
  * <pre>{@code
- * Detector (on each master) --map--> Planner --Placement--> Steering (on the cluster's leader)
+ * Detector (on each master) --map--> Planner --FlowPlacement--> Steering (on the cluster's leader)
  * }</pre>
  */
 package io.vantage.apps.traffic;

@@ -1,6 +1,5 @@
 package io.vantage.apps.verification;
 
-import io.vantage.network.AppTables;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.vantage.apps.support.Tracking;
@@ -26,6 +25,7 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.AppTables;
 import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.PortAlarm;
@@ -133,12 +133,14 @@ final class TracedSwitch implements Pipeline.Tables {
 
   private void noteRequest(int table, PacketFields packet, Optional<FlowRule> matched) {
     if (!tables.matching(table, packet).findFirst().equals(matched)) {
-      int own = table == AppStage.REQUESTS.number() ? (int) packet.low(Composition.REQUESTER) : table;
+      int own =
+          table == AppStage.REQUESTS.number() ? (int) packet.low(Composition.REQUESTER) : table;
       Optional.ofNullable(AppTables.all(tracer.view).get(own)).ifPresent(traversal.handlers::add);
       traversal.doubt =
           traversal.handlers.isEmpty()
               ? ", unless an app drops it. One has requested it at " + in
-              : ", unless a handler of the app %s decides otherwise at %s".formatted(String.join(" or ", traversal.handlers), in);
+              : ", unless a handler of the app %s decides otherwise at %s"
+                  .formatted(String.join(" or ", traversal.handlers), in);
     }
   }
 

@@ -1,16 +1,16 @@
 package io.vantage.apps.traffic;
 
-import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.TreeMap;
-import io.vantage.model.Link;
-import java.util.List;
-import java.util.Map;
 import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.apps.traffic.Placement.Demand;
+import io.vantage.apps.traffic.FlowPlacement.Demand;
+import io.vantage.model.Link;
 import io.vantage.path.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AnnealingTest {
@@ -45,8 +45,10 @@ class AnnealingTest {
     Path direct = over(1);
     Path around = over(2, 3, 4);
 
-    assertThat(place(on(direct, 4, direct, around), on(direct, 4, direct, around))).containsExactly(direct, direct);
-    assertThat(place(on(direct, 99, direct, around), on(direct, 99, direct, around))).containsExactlyInAnyOrder(direct, around);
+    assertThat(place(on(direct, 4, direct, around), on(direct, 4, direct, around)))
+        .containsExactly(direct, direct);
+    assertThat(place(on(direct, 99, direct, around), on(direct, 99, direct, around)))
+        .containsExactlyInAnyOrder(direct, around);
   }
 
   @Test

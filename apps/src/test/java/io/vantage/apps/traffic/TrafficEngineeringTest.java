@@ -1,23 +1,23 @@
 package io.vantage.apps.traffic;
 
-import io.vantage.model.text.RuleText;
-import io.vantage.model.text.TargetSwitch;
-import java.time.Duration;
-import io.vantage.model.layout.AppStage;
-import io.vantage.northbound.AppContext;
-import io.vantage.model.DatapathId;
-import io.vantage.network.NetworkCommand;
-import java.util.stream.LongStream;
-import io.vantage.model.ConnectPoint;
-import io.vantage.model.rule.FlowRule;
-import io.vantage.northbound.App;
-import io.vantage.kit.Fabric;
-import io.vantage.kit.FakeHost;
-import java.util.List;
 import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.apps.forwarding.Forwarding;
+import io.vantage.kit.Fabric;
+import io.vantage.kit.FakeHost;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.layout.AppStage;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.text.RuleText;
+import io.vantage.model.text.TargetSwitch;
+import io.vantage.network.NetworkCommand;
+import io.vantage.northbound.App;
+import io.vantage.northbound.AppContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,11 +131,13 @@ class TrafficEngineeringTest {
 
   /** The names lie on both sides of the app's name, and the priority 1 makes a table-miss rule. */
   @ParameterizedTest
-  @ValueSource(strings = {"a priority=1 actions=drop", "z udp actions=drop", "z udp actions=output:2"})
+  @ValueSource(
+      strings = {"a priority=1 actions=drop", "z udp actions=drop", "z udp actions=output:2"})
   void shouldYieldAtOnceToAnyOtherApp(String nameAndRule) {
     send(5);
     String[] parts = nameAndRule.split(" ", 2);
-    FlowRule rule = RuleText.parse(FlowRule.on(new DatapathId(1)), parts[1], TargetSwitch.ANY).build();
+    FlowRule rule =
+        RuleText.parse(FlowRule.on(new DatapathId(1)), parts[1], TargetSwitch.ANY).build();
     fabric.install(
         new App() {
           @Override

@@ -1,11 +1,11 @@
 package io.vantage.model.packet;
 
-import java.util.Map;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -45,16 +45,22 @@ public final class FragmentLabel {
 
   /** Returns the protocol and the ports in the label of a TCP or UDP fragment, or else nothing. */
   static Map<Field, Long> read(Match context) {
-    long label = context.fields().isEmpty() ? 0 : context.get(Field.METADATA).map(MatchField::value).orElse(0L);
+    long label =
+        context.fields().isEmpty()
+            ? 0
+            : context.get(Field.METADATA).map(MatchField::value).orElse(0L);
     long protocol = label >> 32 & 0xff;
     boolean isTcp = protocol == MatchField.TCP.value();
     if ((label & TableLayout.FRAGMENT_BIT) == 0 || !(isTcp || protocol == MatchField.UDP.value())) {
       return Map.of();
     }
     return Map.of(
-        Field.IP_PROTO, protocol,
-        isTcp ? Field.TCP_SRC : Field.UDP_SRC, label >> 16 & 0xffff,
-        isTcp ? Field.TCP_DST : Field.UDP_DST, label & 0xffff);
+        Field.IP_PROTO,
+        protocol,
+        isTcp ? Field.TCP_SRC : Field.UDP_SRC,
+        label >> 16 & 0xffff,
+        isTcp ? Field.TCP_DST : Field.UDP_DST,
+        label & 0xffff);
   }
 
   /** Packs either the values or the masks of a match. */

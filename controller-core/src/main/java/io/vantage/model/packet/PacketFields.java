@@ -1,6 +1,5 @@
 package io.vantage.model.packet;
 
-import java.util.Map;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
@@ -67,14 +67,20 @@ public final class PacketFields {
 
   /** A fragment that Vantage has labelled shows the protocol and the ports of its datagram. */
   public PacketFields(PacketIn packet) {
-    this(packet.data(), 1, packet.inPort(), packet.context().fields(), FragmentLabel.read(packet.context()));
+    this(
+        packet.data(),
+        1,
+        packet.inPort(),
+        packet.context().fields(),
+        FragmentLabel.read(packet.context()));
   }
 
   private PacketFields(byte[] frame, int maxTags, int inPort, List<MatchField> context) {
     this(frame, maxTags, inPort, context, Map.of());
   }
 
-  private PacketFields(byte[] frame, int maxTags, int inPort, List<MatchField> context, Map<Field, Long> labelled) {
+  private PacketFields(
+      byte[] frame, int maxTags, int inPort, List<MatchField> context, Map<Field, Long> labelled) {
     this.labelled = labelled;
     this.frame = frame;
     this.offsets = new FieldOffsets(frame, maxTags);
@@ -96,7 +102,9 @@ public final class PacketFields {
   }
 
   public boolean has(Field field) {
-    return field.protocol() == Protocol.NONE || offsets.of(field) != FieldOffsets.ABSENT || (!labelled.isEmpty() && labelled.containsKey(field));
+    return field.protocol() == Protocol.NONE
+        || offsets.of(field) != FieldOffsets.ABSENT
+        || (!labelled.isEmpty() && labelled.containsKey(field));
   }
 
   /** Returns the position of a field in the frame, which is negative if it is not there. */

@@ -1,6 +1,7 @@
 package io.vantage.model.rule;
 
 import io.vantage.annotation.PublicApi;
+
 /**
  * Says why a flow rule exists. Lists and traces show it, and switches never get it.
  *

@@ -1,7 +1,7 @@
 package io.vantage.runtime.apps;
 
-import io.vantage.model.layout.AppStage;
 import io.vantage.cluster.OverloadedException;
+import io.vantage.model.layout.AppStage;
 import io.vantage.network.AppTables;
 import io.vantage.network.Network;
 import java.util.Optional;

@@ -94,7 +94,8 @@ final class PacketRequests {
         .byApp()
         .forEach(
             (app, filter) -> {
-              Optional<OwnTable> table = Optional.of(new OwnTable(network, app, /* yields= */ false, any -> true));
+              Optional<OwnTable> table =
+                  Optional.of(new OwnTable(network, app, /* yields= */ false, any -> true));
               all.add(
                   filter.match().equals(Match.ANY)
                       ? new Request(

@@ -1,13 +1,14 @@
 package io.vantage.runtime.apps;
 
-import io.vantage.network.CommandRejectedException;
-import com.google.common.cache.CacheBuilder;
-import com.google.common.collect.Multiset;
-import com.google.common.collect.HashMultiset;
-import io.vantage.model.rule.FlowRule;
-import java.util.List;
-import io.vantage.network.NetworkView;
 import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.network.CommandRejectedException;
+import io.vantage.network.NetworkView;
+import java.util.List;
+
 /** Keeps an app that leaks stored rules from filling the heap of every replica. Thread-safe. */
 public final class RuleQuota {
   /** A stored rule takes about 1 KiB, so one app can have an eighth of the heap. */
@@ -31,7 +32,9 @@ public final class RuleQuota {
    */
   public synchronized void admit(List<FlowRule> rules) {
     Multiset<String> added = HashMultiset.create();
-    rules.stream().filter(rule -> view.flow(rule.key()).isEmpty()).forEach(rule -> added.add(rule.owner()));
+    rules.stream()
+        .filter(rule -> view.flow(rule.key()).isEmpty())
+        .forEach(rule -> added.add(rule.owner()));
     added.forEachEntry(
         (app, count) -> {
           Long credit = credits.getIfPresent(app);

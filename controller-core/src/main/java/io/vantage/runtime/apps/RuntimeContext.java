@@ -354,7 +354,11 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
                 .number()
                 .map(channel::flowStatistics)
                 .orElse(CompletableFuture.completedFuture(List.of()))
-                .thenApply(all -> all.stream().filter(each -> each.isFullyDecoded() && !each.rule().isTableMiss()).toList()));
+                .thenApply(
+                    all ->
+                        all.stream()
+                            .filter(each -> each.isFullyDecoded() && !each.rule().isTableMiss())
+                            .toList()));
   }
 
   @Override

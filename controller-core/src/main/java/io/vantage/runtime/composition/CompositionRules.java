@@ -79,7 +79,8 @@ public record CompositionRules(
 
   /** Returns the rules that the switch should have next, given those that are stored. */
   public Step<List<FlowRule>> next(Map<FlowKey, FlowEntry> stored) {
-    ListMultimap<Layer, FlowRule> desired = Multimaps.index(finalRules(stored.containsKey(Composition.sharedKey(dpid))), this::layerOf);
+    ListMultimap<Layer, FlowRule> desired =
+        Multimaps.index(finalRules(stored.containsKey(Composition.sharedKey(dpid))), this::layerOf);
     List<FlowRule> next = new ArrayList<>(desired.get(Layer.EXCEPTIONS_TO_REQUESTS));
     List<Layer> layers = List.of(Layer.TABLES, Layer.ENTRY, Layer.SHARING, Layer.VISITS);
     boolean isReady = true;
@@ -124,7 +125,7 @@ public record CompositionRules(
     all.addAll(verdicts());
     boolean isShared =
         tables.size() > 1
- || (wasShared && rules.stream().anyMatch(rule -> rule.hardTimeoutSeconds() > 0))
+            || (wasShared && rules.stream().anyMatch(rule -> rule.hardTimeoutSeconds() > 0))
             || rules.stream()
                 .anyMatch(rule -> !AppStage.isOwn(rule.table()) && !rule.isTableMiss());
     if (isShared) {
@@ -159,7 +160,8 @@ public record CompositionRules(
   private static FlowKey visitKey(DatapathId dpid, int table, int rank) {
     Match notVisited = Match.of(VISITED.is(0, AppStage.bit(table)));
     return AppStage.yields(table)
-        ? new FlowKey(dpid, AppStage.VERDICT.number(), 1 + table - AppStage.FIRST_YIELDING, notVisited)
+        ? new FlowKey(
+            dpid, AppStage.VERDICT.number(), 1 + table - AppStage.FIRST_YIELDING, notVisited)
         : new FlowKey(dpid, AppStage.NEXT_APP.number(), visitPriority(rank), notVisited);
   }
 
@@ -294,8 +296,7 @@ public record CompositionRules(
         key -> view.flow(key).filter(entry -> entry.state() == FlowState.ADDED).isPresent();
     boolean isVisited =
         IntStream.range(0, AppStage.MAX_APPS)
-            .mapToObj(
-                rank -> visitKey(dpid, rule.table(), rank))
+            .mapToObj(rank -> visitKey(dpid, rule.table(), rank))
             .anyMatch(isAdded);
     if (!isVisited || view.flow(Composition.sharedKey(dpid)).isEmpty()) {
       return isVisited;

@@ -1,12 +1,12 @@
 package io.vantage.runtime.apps;
 
-import io.vantage.network.NetworkCommand;
-import io.vantage.kit.Fabric;
-import java.util.List;
-import io.vantage.model.DatapathId;
-import io.vantage.model.rule.FlowRule;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vantage.kit.Fabric;
+import io.vantage.model.DatapathId;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.network.NetworkCommand;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RuleQuotaTest {
@@ -30,7 +30,9 @@ class RuleQuotaTest {
       quota.admit(rule("leaks", 3));
       quota.admit(rule("other", 4));
 
-      fabric.network().apply(new NetworkCommand.RemoveFlows(S1, List.of(rule("leaks", 1).get(0).key())));
+      fabric
+          .network()
+          .apply(new NetworkCommand.RemoveFlows(S1, List.of(rule("leaks", 1).get(0).key())));
       fabric.rest();
       quota.admit(rule("leaks", 4));
     }

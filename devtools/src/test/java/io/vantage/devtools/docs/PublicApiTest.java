@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PublicApiTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern NAME =
-      Pattern.compile("\\bio\\.vantage\\.(?!kit\\.|annotation\\.|apps\\.traffic\\.)[a-z.]+(?:[A-Z]\\w*|\\*)");
+      Pattern.compile(
+          "\\bio\\.vantage\\.(?!kit\\.|annotation\\.|apps\\.traffic\\.)[a-z.]+(?:[A-Z]\\w*|\\*)");
 
   static Stream<Path> examples() throws IOException {
     List<Path> files = new ArrayList<>();

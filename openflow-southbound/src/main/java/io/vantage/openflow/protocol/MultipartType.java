@@ -24,11 +24,13 @@ import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731
 
 /**
  * A type of multipart message, with its encoding (OpenFlow 1.3, section A.3.5, and 1.0, section
- * 5.3.5). Requests ask for all items, or for the rules of one table. Fields that Vantage does not read are written as 0.
+ * 5.3.5). Requests ask for all items, or for the rules of one table. Fields that Vantage does not
+ * read are written as 0.
  *
  * @param number the type number in both versions. OpenFlow 1.0 lacks groups, meters and port
  *     descriptions.
- * @param all the table, or the wildcard for all ports, groups or meters in a request. It is 0 if the request has neither
+ * @param all the table, or the wildcard for all ports, groups or meters in a request. It is 0 if
+ *     the request has neither
  * @param <T> an item of the reply
  */
 public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> writer) {

@@ -1,6 +1,5 @@
 package io.vantage.server.admin;
 
-import io.vantage.northbound.App;
 import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
@@ -35,6 +34,7 @@ import io.vantage.network.StateKey;
 import io.vantage.network.names.Names;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.network.topology.Topology;
+import io.vantage.northbound.App;
 import io.vantage.runtime.apps.Composer;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
@@ -198,7 +198,11 @@ public record FlowRules(
 
   private int claimTable(String app) {
     return Await.result(
-        AppTables.claim(state.network(), app, apps.local.instanceOf(app).filter(App::yieldsToOthers).isPresent(), apps.local::runs),
+        AppTables.claim(
+            state.network(),
+            app,
+            apps.local.instanceOf(app).filter(App::yieldsToOthers).isPresent(),
+            apps.local::runs),
         Network.VIEW_TIMEOUT,
         "the app has not got its flow table in time");
   }

@@ -114,7 +114,13 @@ public final class AppControl implements AutoCloseable {
             new AppLauncher(apps, jars, directory.resolve("files")),
             log);
     this.remote =
-        new RemoteApps(cluster, network, apps, reconciler::isKnown, reconciler::isInstalledScript, reconciler::mayRunUnprovenVersion);
+        new RemoteApps(
+            cluster,
+            network,
+            apps,
+            reconciler::isKnown,
+            reconciler::isInstalledScript,
+            reconciler::mayRunUnprovenVersion);
     reconciler.standsBy = remote::standsByHere;
   }
 

@@ -1,6 +1,5 @@
 package io.vantage.server.apps;
 
-import java.util.function.Predicate;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
@@ -39,6 +38,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -247,7 +247,9 @@ final class AppReconciler implements AutoCloseable {
   /** Returns whether this replica may run a version of an app that is on trial, or was refused. */
   boolean mayRunUnprovenVersion(String name) {
     Optional<Release> running = statusOf(name).flatMap(Supervisor.Status::running);
-    return desired(name).filter(app -> app.isOnTrial() || !running.equals(Optional.of(app.release()))).isPresent();
+    return desired(name)
+        .filter(app -> app.isOnTrial() || !running.equals(Optional.of(app.release())))
+        .isPresent();
   }
 
   /** Describes the apps whose jars this replica lacks, and cannot fetch. */
@@ -294,7 +296,9 @@ final class AppReconciler implements AutoCloseable {
         now.desired().attempt(),
         now.running().map(Release::version).orElse(""),
         now.running().map(Release::sha256).orElse(""),
-        suspended.or(() -> statistics.flatMap(AppReconciler::stuckReason)).orElse(isStandby ? "its copy stands by" : now.reason()),
+        suspended
+            .or(() -> statistics.flatMap(AppReconciler::stuckReason))
+            .orElse(isStandby ? "its copy stands by" : now.reason()),
         statistics,
         log);
   }

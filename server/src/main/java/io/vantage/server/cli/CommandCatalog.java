@@ -1,12 +1,12 @@
 package io.vantage.server.cli;
 
-import io.vantage.server.cli.apps.TrafficCommands;
 import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import io.vantage.server.cli.apps.AppCommands;
 import io.vantage.server.cli.apps.IntentCommands;
 import io.vantage.server.cli.apps.PolicyCommands;
 import io.vantage.server.cli.apps.RouteCommands;
+import io.vantage.server.cli.apps.TrafficCommands;
 import io.vantage.server.cli.backup.BackupCommand;
 import io.vantage.server.cli.backup.ExportCommand;
 import io.vantage.server.cli.backup.ImportCommand;
@@ -132,7 +132,7 @@ final class CommandCatalog {
               AppCommands.class,
               IntentCommands.class,
               RouteCommands.class,
- TrafficCommands.class,
+              TrafficCommands.class,
               PolicyCommands.class);
       case OPERATIONS ->
           List.of(

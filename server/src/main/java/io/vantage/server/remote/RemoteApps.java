@@ -1,6 +1,5 @@
 package io.vantage.server.remote;
 
-import java.util.LinkedHashSet;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
@@ -22,6 +21,7 @@ import io.vantage.server.remote.RemoteCalls.Loss;
 import io.vantage.server.remote.RemoteCalls.Offer;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -98,8 +98,8 @@ public final class RemoteApps implements AutoCloseable {
       Apps apps,
       Predicate<String> isTaken,
       Predicate<String> isInstalledScript,
- Predicate<String> isUnproven) {
- this.isUnproven = isUnproven;
+      Predicate<String> isUnproven) {
+    this.isUnproven = isUnproven;
     this.isInstalledScript = isInstalledScript;
     this.crashes = new Crashes(this, network);
     this.cluster = cluster;

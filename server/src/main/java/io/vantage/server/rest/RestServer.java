@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import io.vantage.server.api.apps.TrafficApi;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
@@ -22,6 +21,7 @@ import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.api.apps.AppMapApi;
 import io.vantage.server.api.apps.IntentApi;
 import io.vantage.server.api.apps.RouteApi;
+import io.vantage.server.api.apps.TrafficApi;
 import io.vantage.server.api.cluster.AccessApi;
 import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.cluster.ConfigurationApi;

@@ -1,18 +1,19 @@
 package io.vantage.server.rest;
 
-import io.vantage.server.remote.RemoteApps;
-import io.vantage.server.api.Json;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.vantage.apps.traffic.TrafficEngineeringApp;
-import io.vantage.server.api.ApiException;
-import java.util.Map;
-import io.vantage.server.admin.Await;
-import io.vantage.server.apps.AppControl;
-import io.vantage.server.api.apps.TrafficApi.LargeFlowResponse;
-import io.vantage.server.api.apps.TrafficApi;
 import io.vantage.northbound.AppRequest;
+import io.vantage.server.admin.Await;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Json;
+import io.vantage.server.api.apps.TrafficApi;
+import io.vantage.server.api.apps.TrafficApi.LargeFlowResponse;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.remote.RemoteApps;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+
 /** Serves the large flows, which the app itself lists. */
 record TrafficResource(AppControl apps) implements TrafficApi {
   @Override
@@ -22,7 +23,12 @@ record TrafficResource(AppControl apps) implements TrafficApi {
       throw ApiException.notFound("no app", name, apps.list().keySet());
     }
     return apps.serve(name, new AppRequest("GET", "large-flows", Map.of(), ""))
-        .map(answer -> parse(name, Await.result(answer, RemoteApps.REQUEST_TIMEOUT, "app " + name + " does not answer")))
+        .map(
+            answer ->
+                parse(
+                    name,
+                    Await.result(
+                        answer, RemoteApps.REQUEST_TIMEOUT, "app " + name + " does not answer")))
         .orElse(List.of());
   }
 
@@ -30,7 +36,8 @@ record TrafficResource(AppControl apps) implements TrafficApi {
     try {
       return Json.MAPPER.readerForListOf(LargeFlowResponse.class).readValue(response.body());
     } catch (JsonProcessingException e) {
-      throw new ApiException(409, "app " + app + " lists no large flows. It says: " + response.body());
+      throw new ApiException(
+          409, "app " + app + " lists no large flows. It says: " + response.body());
     }
   }
 }

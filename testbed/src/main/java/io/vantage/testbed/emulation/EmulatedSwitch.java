@@ -145,7 +145,13 @@ final class EmulatedSwitch implements Datapath.Outlet {
   private List<ByteBuf> answer(ByteBuf request, ByteBufAllocator alloc) {
     return switch (MultipartType.of(request)) {
       case 0 -> MultipartType.DESCRIPTION.reply(request, List.of(description), alloc);
-      case 1 -> MultipartType.FLOWS.reply(request, datapath.flowStatistics().stream().filter(flow -> MultipartType.asksFor(request, flow.rule())).toList(), alloc);
+      case 1 ->
+          MultipartType.FLOWS.reply(
+              request,
+              datapath.flowStatistics().stream()
+                  .filter(flow -> MultipartType.asksFor(request, flow.rule()))
+                  .toList(),
+              alloc);
       case 3 -> MultipartType.TABLES.reply(request, datapath.tableStatistics(), alloc);
       case 4 -> MultipartType.PORT_COUNTERS.reply(request, datapath.portStatistics(), alloc);
       case 6 -> MultipartType.GROUPS.reply(request, withoutCounters(datapath.groups()), alloc);

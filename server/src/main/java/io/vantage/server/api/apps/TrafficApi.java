@@ -1,10 +1,11 @@
 package io.vantage.server.api.apps;
 
-import java.util.Optional;
-import java.util.List;
 import io.vantage.model.DatapathId;
-import io.vantage.server.api.schema.Route;
 import io.vantage.server.api.schema.Description;
+import io.vantage.server.api.schema.Route;
+import java.util.List;
+import java.util.Optional;
+
 /** The operations for the app "traffic-engineering". */
 @Description("Large flows of the app 'traffic-engineering'.")
 public interface TrafficApi {

@@ -56,7 +56,8 @@ public interface TopologyApi {
       @Description("False if the link has failed in this direction.") boolean up,
       @Description("One-way latency in milliseconds. It is missing until it is measured.")
           Optional<Double> latencyMillis,
-      @Description("Capacity in Mbit/s, as set by a user or reported by the ports.")
+      @Description(
+              "Capacity in Mbit/s, as set by a user, declared by Mininet, or reported by the ports.")
           Optional<Double> capacityMbps,
       @Description(
               "Traffic in Mbit/s. Without 'fresh', it is accurate to 1 Mbit/s or a quarter, and up to 12 s old.")
@@ -85,7 +86,7 @@ public interface TopologyApi {
       @Description("Cost of the link for the metric 'weight'.")
           @Bounds(max = LinkMetrics.MAX_WEIGHT)
           Optional<Long> weight,
-      @Description("Capacity in Mbit/s, if the ports report a wrong speed, as in Mininet.")
+      @Description("Capacity in Mbit/s, if the ports report a wrong speed.")
           @Bounds(max = Constraints.MAX_BANDWIDTH_MBPS)
           Optional<Long> capacityMbps) {}
 

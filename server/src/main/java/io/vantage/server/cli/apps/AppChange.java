@@ -1,9 +1,9 @@
 package io.vantage.server.cli.apps;
 
-import com.google.common.collect.Collections2;
 import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.Collections2;
 import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.api.apps.AppApi.AppResponse;
 import io.vantage.server.api.apps.AppApi.AppStateRequest;
@@ -54,11 +54,13 @@ final class AppChange extends ApiOptions {
   /** Waits until all replicas run the uploaded jar. */
   Outcome awaitInstalled(InstallResponse jar) {
     AppResponse before = apps().getApp(jar.name());
-    Outcome outcome = await(
-        jar.name(),
-        status ->
-            status.state() == AppOnReplica.State.RUNNING && status.sha256().equals(jar.sha256()),
-        "running " + AppTable.version(jar.version(), jar.sha256()));
+    Outcome outcome =
+        await(
+            jar.name(),
+            status ->
+                status.state() == AppOnReplica.State.RUNNING
+                    && status.sha256().equals(jar.sha256()),
+            "running " + AppTable.version(jar.version(), jar.sha256()));
     warn(newFailures(before, outcome.app));
     return outcome;
   }
@@ -70,7 +72,10 @@ final class AppChange extends ApiOptions {
         .map(AppOnReplica::lastFailure)
         .filter(not(known::contains))
         .flatMap(Optional::stream)
-        .map(last -> "%s runs, but has failed during %s: %s. See 'vantage app log %1$s'".formatted(after.name(), last.during(), last.error()))
+        .map(
+            last ->
+                "%s runs, but has failed during %s: %s. See 'vantage app log %1$s'"
+                    .formatted(after.name(), last.during(), last.error()))
         .toList();
   }
 

@@ -1,12 +1,12 @@
 package io.vantage.server.cli.apps;
 
-import io.vantage.server.api.apps.AppApi.AppResponse;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.model.rule.FlowState;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.api.apps.AppApi.AppResponse;
 import io.vantage.server.api.apps.AppApi.RunState;
 import io.vantage.server.api.rules.EntryFilter;
 import io.vantage.server.api.rules.FlowApi;

@@ -1,11 +1,11 @@
 package io.vantage.server.cli.apps;
 
-import io.vantage.server.apps.supervisor.Release;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import io.vantage.server.api.apps.AppApi.AppResponse;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.schema.Types;
+import io.vantage.server.apps.supervisor.Release;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.Table;
 import java.io.PrintWriter;
@@ -74,7 +74,9 @@ final class AppTable {
     return List.of(
         app.name(),
         Columns.text(app.order()),
-        app.builtIn() ? "-" : app.sha256().isEmpty() ? app.version() : version(status.version(), status.sha256()),
+        app.builtIn()
+            ? "-"
+            : app.sha256().isEmpty() ? app.version() : version(status.version(), status.sha256()),
         Types.jsonName(status.state()),
         status.packets().orElse(0L),
         status.failures().orElse(0L),

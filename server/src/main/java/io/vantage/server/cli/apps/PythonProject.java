@@ -1,6 +1,5 @@
 package io.vantage.server.cli.apps;
 
-import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -18,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -123,9 +122,15 @@ record PythonProject(Path folder, String script, SortedMap<String, byte[]> files
     return nameIn(script)
         .findFirst()
         .or(() -> inModules.stream().findAny().filter(any -> inModules.size() == 1))
-        .or(() -> Optional.of(script.replaceFirst("\\.py$", "")).filter(any -> !USUAL_SCRIPTS.contains(script)))
+        .or(
+            () ->
+                Optional.of(script.replaceFirst("\\.py$", ""))
+                    .filter(any -> !USUAL_SCRIPTS.contains(script)))
         .orElseThrow(
-            () -> CliException.usage("cannot tell the name of the app in %s. Write it as App(\"my-app\"), or add --name my-app", folder));
+            () ->
+                CliException.usage(
+                    "cannot tell the name of the app in %s. Write it as App(\"my-app\"), or add --name my-app",
+                    folder));
   }
 
   private Stream<String> nameIn(String module) {

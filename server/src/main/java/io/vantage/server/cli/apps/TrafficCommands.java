@@ -1,20 +1,20 @@
 package io.vantage.server.cli.apps;
 
-import io.vantage.server.cli.base.Columns;
 import com.google.common.base.Joiner;
 import io.vantage.server.api.apps.TrafficApi;
-import java.util.Optional;
-import picocli.CommandLine.Mixin;
-import io.vantage.server.cli.base.ReadOptions;
-import picocli.CommandLine.Option;
 import io.vantage.server.api.apps.TrafficApi.LargeFlowResponse;
+import io.vantage.server.cli.base.Columns;
+import io.vantage.server.cli.base.ReadOptions;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The commands for the app "traffic-engineering". */
 @Command(name = "traffic", description = "Lists the large flows of the app 'traffic-engineering'.")
 public final class TrafficCommands {
   @Command(
-      description = "Lists the large flows with their paths, and says why each has its path.",
+      description = "Lists the large flows, their paths, and why they have them.",
       footer = "  vantage traffic list --watch")
   static void list(
       @Mixin ReadOptions api,
@@ -32,7 +32,8 @@ public final class TrafficCommands {
             .add("REASON", LargeFlowResponse::reason),
         flows -> {
           if (flows.isEmpty() && app.isEmpty()) {
-            api.note("Large flows are found while the app runs: vantage app start traffic-engineering");
+            api.note(
+                "Large flows are found while the app runs: vantage app start traffic-engineering");
           }
         });
   }

@@ -1,12 +1,11 @@
 package io.vantage.apps.traffic;
 
-import io.vantage.model.Link;
-import java.util.Map;
-import java.util.List;
-import java.util.Optional;
 import io.vantage.annotation.PublicApi;
-
+import io.vantage.model.Link;
 import io.vantage.path.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Chooses a path for each large flow. It must be a pure function, and should return within 100 ms.
@@ -14,7 +13,7 @@ import io.vantage.path.Path;
  */
 @PublicApi
 @FunctionalInterface
-public interface Placement {
+public interface FlowPlacement {
   /**
    * A large flow.
    *
