@@ -294,3 +294,16 @@ def test_shows_and_accepts_names():
         assert "because a rule of names on switch s2 (table 20" in app.trace("h1", "h2")
         with pytest.raises(VantageError, match="Known: s1, s2"):
             app.ports("core")
+
+
+def test_runs_a_project_with_its_package_and_its_data(tmp_path):
+    (tmp_path / "blocklist").mkdir()
+    (tmp_path / "blocklist/reader.py").write_text("MATCH = open('match.txt').read()")
+    (tmp_path / "match.txt").write_text("icmp")
+    (tmp_path / "main.py").write_text(
+        "from blocklist.reader import MATCH\nfrom vantage_sdn import App\napp = App('wall')\n"
+        "app.on_switch(lambda switch: app.add_flow(switch, MATCH, 'drop'))\napp.run()"
+    )
+    with Network("single,2", tmp_path, built_in=["forwarding"]) as net:
+        assert net.reaches("h1", "h2", "tcp/80", timeout=120)
+        assert not net.reaches("h1", "h2", "ping")

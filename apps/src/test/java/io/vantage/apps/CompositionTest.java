@@ -551,4 +551,18 @@ class CompositionTest {
           .isEqualTo(Stream.concat(Stream.of(winner).filter(any -> !isDropped), copies).toList());
     }
   }
+
+  @Test
+  void shouldNotRestartAHardTimeoutWhenAnotherAppStops() {
+    Scripted counter = start("counter", "udp,actions=count");
+    start("ban", "udp,udp_dst=7,hard_timeout=10,actions=drop");
+    fabric.advance(Duration.ofSeconds(5));
+
+    fabric.stop(counter);
+
+    fabric.advance(Duration.ofSeconds(2));
+    assertThat(send(7)).isEmpty();
+    fabric.advance(Duration.ofSeconds(4));
+    assertThat(send(7)).containsExactly(RECEIVER);
+  }
 }
