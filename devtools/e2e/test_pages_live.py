@@ -22,6 +22,7 @@ CHECKED_BY_A_LIVE_TEST = {
     "guides/java-apps": "test_java_apps_live.py",
     "guides/ports-and-queues": "test_switches_live.py",
     "guides/ryu-apps": "test_ryu_live.py",
+    "guides/traffic-engineering": "test_traffic_live.py",
     "operations/monitoring": "test_monitoring_live.py",
 }
 """Slow pages that run only with --release, because CI runs the named test of the same feature."""

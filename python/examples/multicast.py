@@ -1,4 +1,10 @@
-"""Sends each multicast stream only to the hosts that have joined its group by IGMP. Start it before they join."""
+"""Sends each multicast stream only to the hosts that have joined its group by IGMP.
+
+Start it before they join, because it does not ask them: vantage app install python/examples/multicast.py
+Then try it in Mininet:
+    h3 ip route add 224.0.0.0/4 dev h3-eth0; iperf --server --udp --bind 239.1.1.1 &
+    h1 ip route add 224.0.0.0/4 dev h1-eth0; iperf --udp --client 239.1.1.1
+"""
 from collections import defaultdict
 from ipaddress import ip_address
 

@@ -11,13 +11,13 @@ import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
 import io.vantage.model.rule.DesiredEntry;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Meter;
 import io.vantage.network.NetworkListener;
-import io.vantage.model.rule.FlowEntry;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.path.LinkMetrics;
@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Gives a running app access to the network and the cluster. All methods are thread-safe and
@@ -177,6 +178,16 @@ public interface AppContext {
   /** Returns the rules that this app has added to a switch, each with its state. */
   default List<FlowEntry> ownFlows(DatapathId dpid) {
     return network().flows(dpid, entry -> entry.rule().owner().equals(name()));
+  }
+
+  /**
+   * Returns a test for whether an operator, an intent or another app may drop or forward some of
+   * the packets of a match on a switch. An app that {@linkplain App#yieldsToOthers yields} would
+   * not get these packets. The test knows the stored rules of this moment, but no packet handlers,
+   * no ephemeral rules, and none from ovs-ofctl.
+   */
+  default Predicate<Match> decidedByOthers(DatapathId dpid) {
+    return RulesOfOthers.on(network(), dpid);
   }
 
   /** Removes flow rules. The future behaves like that of {@link #addFlows}. */

@@ -37,7 +37,7 @@ final class Annealing implements FlowPlacement {
   @Override
   public List<Path> place(List<Demand> flows, Map<Link, Double> capacities) {
     FairShares<Link> shares = new FairShares<>(capacities);
-    double[] demands = flows.stream().mapToDouble(flow -> rateAlone(flow, capacities)).toArray();
+    double[] demands = flows.stream().mapToDouble(Demand::kbps).toArray();
     List<List<Choice>> choices =
         IntStream.range(0, flows.size())
             .mapToObj(i -> choices(flows.get(i), demands[i], shares))
@@ -76,14 +76,6 @@ final class Annealing implements FlowPlacement {
       }
     }
     return Stream.of(best).map(Choice::path).toList();
-  }
-
-  private static double rateAlone(Demand flow, Map<Link, Double> capacities) {
-    return flow.paths().stream()
-        .mapToDouble(
-            path -> path.links().stream().map(capacities::get).reduce(flow.kbps(), Math::min))
-        .max()
-        .orElseThrow();
   }
 
   private static List<Choice> choices(Demand flow, double kbps, FairShares<Link> shares) {

@@ -17,7 +17,7 @@ public interface FlowPlacement {
   /**
    * A large flow.
    *
-   * @param kbps what it would send if no link between switches held it back
+   * @param kbps what it would send if no other flow were on its best path
    * @param paths the paths that it can take, the shortest first. There is at least one
    * @param current the one of them that it has now. It is empty for a new flow, or a broken path
    */

@@ -33,7 +33,7 @@ record LargeFlow(ConnectPoint ingress, Match headers, long kbps) {
   private static final List<Field> RECEIVER =
       List.of(Field.IP_DST, Field.IPV6_DST, Field.TCP_DST, Field.UDP_DST);
   private static final List<Field> OTHERS =
-      List.of(Field.ETH_DST, Field.VLAN_VID, Field.ETH_TYPE, Field.IP_PROTO);
+      List.of(Field.ETH_SRC, Field.ETH_DST, Field.VLAN_VID, Field.ETH_TYPE, Field.IP_PROTO);
 
   /** Returns the headers of a packet's flow. */
   static Match headersOf(PacketFields packet) {
@@ -54,7 +54,11 @@ record LargeFlow(ConnectPoint ingress, Match headers, long kbps) {
 
   /** Begins a rule for the packets with these headers that come in by a port. */
   static FlowRule.Builder ruleAt(ConnectPoint port, Match headers) {
-    return FlowRule.on(port.dpid()).match(headers.and(Field.IN_PORT.is(port.port())));
+    return FlowRule.on(port.dpid()).match(matchAt(port, headers));
+  }
+
+  static Match matchAt(ConnectPoint port, Match headers) {
+    return headers.and(Field.IN_PORT.is(port.port()));
   }
 
   boolean isTcp() {

@@ -3,6 +3,7 @@ package io.vantage.apps.traffic;
 import io.vantage.apps.traffic.FlowPlacement.Demand;
 import io.vantage.apps.traffic.Steering.Route;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
@@ -28,14 +29,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Estimates the demands of the large flows, asks the {@link FlowPlacement} for their paths, and changes
- * the rules step by step. It acts only on the cluster's leader. A new leader reads the present
- * paths from the rules, so nothing else needs to be stored.
+ * Estimates the demands of the large flows, asks the {@link FlowPlacement} for their paths, and
+ * changes the rules step by step. It acts only on the cluster's leader. A new leader reads the
+ * present paths from the rules, so nothing else needs to be stored.
  */
 final class Planner {
+  private static final Logger LOG = LoggerFactory.getLogger(Planner.class);
+
   static final long UNKNOWN_KBPS = 10_000_000;
 
   /** QUIC also slows down on a full link, so a UDP flow may want more than it sends. */
@@ -133,35 +139,59 @@ final class Planner {
     List<LargeFlow> flows = all.stream().filter(flow -> flow.egress(topology).isPresent()).toList();
     double[] kbps = naturalDemands(flows, topology, metrics);
     Function<LargeFlow, List<Path>> pathsOf = pathFinder(topology, metrics);
+    Map<DatapathId, Predicate<Match>> others = new HashMap<>();
+    Function<DatapathId, Predicate<Match>> isDecided =
+        dpid -> others.computeIfAbsent(dpid, context::decidedByOthers);
+    Map<Link, Double> capacities = new TreeMap<>();
+    ToDoubleFunction<Link> capacityOf =
+        link ->
+            capacities.computeIfAbsent(
+                link, any -> (double) metrics.capacityKbps(link).orElse(UNKNOWN_KBPS));
+    List<Object> now = new ArrayList<>(List.of(capacities));
     Map<LargeFlow, Demand> demands = new LinkedHashMap<>();
     Map<Match, Route> before = new HashMap<>();
     for (int i = 0; i < flows.size(); i++) {
       LargeFlow flow = flows.get(i);
-      List<Path> paths = pathsOf.apply(flow);
+      List<Path> paths = undisturbed(flow, pathsOf.apply(flow), isDecided);
       Optional<Route> old =
           Optional.ofNullable(routes.get(flow.headers())).or(() -> rules.routeOf(flow));
       old.ifPresent(route -> before.put(flow.headers(), route));
       if (!paths.isEmpty() && !paths.get(0).links().isEmpty()) {
-        demands.put(flow, new Demand(kbps[i], paths, old.map(Route::path).filter(paths::contains)));
+        double widest =
+            paths.stream()
+                .mapToDouble(
+                    path -> path.links().stream().mapToDouble(capacityOf).min().orElseThrow())
+                .max()
+                .orElseThrow();
+        double demand = Math.min(kbps[i], widest);
+        demands.put(flow, new Demand(demand, paths, old.map(Route::path).filter(paths::contains)));
+        now.add(List.of(flow.headers(), demand, paths));
       }
     }
-    Map<Link, Double> capacities = new TreeMap<>();
-    List<Object> now = new ArrayList<>(List.of(capacities));
-    demands.forEach(
-        (flow, demand) -> {
-          now.add(List.of(flow.headers(), demand.kbps(), demand.paths()));
-          for (Path path : demand.paths()) {
-            path.links()
-                .forEach(
-                    link ->
-                        capacities.computeIfAbsent(
-                            link, any -> (double) metrics.capacityKbps(link).orElse(UNKNOWN_KBPS)));
-          }
-        });
     if (!situation.equals(Optional.of(now))) {
       routes = place(demands, capacities, before);
       situation = Optional.of(now);
     }
+  }
+
+  /**
+   * Returns the paths on which no rule of others drops or diverts the flow. If one does on a
+   * shortest path, the result is empty, because a move must not lead a flow around a firewall.
+   */
+  private static List<Path> undisturbed(
+      LargeFlow flow, List<Path> paths, Function<DatapathId, Predicate<Match>> isDecided) {
+    List<Path> undisturbed = new ArrayList<>();
+    for (Path path : paths) {
+      if (path.links().stream()
+          .map(Link::to)
+          .noneMatch(
+              port -> isDecided.apply(port.dpid()).test(LargeFlow.matchAt(port, flow.headers())))) {
+        undisturbed.add(path);
+      } else if (path.links().size() == paths.get(0).links().size()) {
+        return List.of();
+      }
+    }
+    return undisturbed;
   }
 
   /**
@@ -226,7 +256,8 @@ final class Planner {
     double[] kbps = demands.stream().mapToDouble(Demand::kbps).toArray();
     int[][] unmoved = new int[kbps.length][];
     Arrays.setAll(
-        unmoved, i -> shares.route(demands.get(i).current().orElse(paths.get(i)).links()));
+        unmoved,
+        i -> shares.route(demands.get(i).current().orElse(demands.get(i).paths().get(0)).links()));
     double[] oldRates = shares.rates(unmoved, kbps);
     double[] rates =
         shares.rates(
@@ -234,19 +265,35 @@ final class Planner {
     Map<Match, Route> placed = new HashMap<>();
     for (LargeFlow flow : byFlow.keySet()) {
       int i = placed.size();
-      Optional<Route> old = Optional.ofNullable(before.get(flow.headers()));
-      String reason = reason(demands.get(i), old.isEmpty(), oldRates[i] / 1e3, rates[i] / 1e3);
-      placed.put(
-          flow.headers(),
-          old.filter(route -> route.path().equals(paths.get(i)))
-              .orElse(new Route(paths.get(i), reason)));
+      Route route = before.get(flow.headers());
+      if (route == null || !route.path().equals(paths.get(i))) {
+        route =
+            new Route(
+                paths.get(i),
+                reason(
+                    demands.get(i),
+                    paths.get(i),
+                    route == null,
+                    oldRates[i] / 1e3,
+                    rates[i] / 1e3));
+        LOG.info(
+            "{} to {} goes through {}: {}",
+            flow.sender(),
+            flow.receiver(),
+            route.switches(),
+            route.reason());
+      }
+      placed.put(flow.headers(), route);
     }
     return placed;
   }
 
-  private static String reason(Demand flow, boolean isNew, double oldMbps, double mbps) {
+  private static String reason(Demand flow, Path path, boolean isNew, double oldMbps, double mbps) {
     String cause;
-    if (isNew) {
+    if (isNew && !path.equals(flow.paths().get(0)) && mbps > 1.01 * oldMbps) {
+      cause =
+          String.format(Locale.ROOT, "the shortest path had room for only %.1f Mbit/s", oldMbps);
+    } else if (isNew) {
       cause = "it has become large";
     } else if (flow.current().isEmpty()) {
       cause = "its path is gone";

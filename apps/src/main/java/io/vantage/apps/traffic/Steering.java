@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  *
  * <p>Each rule sends a flow from one port to the next. A path is installed from its end backwards,
  * and removed from its beginning onwards. So every rule leads along further rules to the receiver,
- * at any moment at which the controller may die.
+ * at any moment at which the controller may die. A disconnected switch keeps its rules, so those
+ * that they lead to stay until it returns or is forgotten.
  *
  * @param rules by the headers of their flows, and then by the ports where they expect them
  */
@@ -43,6 +44,10 @@ record Steering(
     Stream<ConnectPoint> entrances() {
       return Stream.concat(Stream.of(path.from()), path.links().stream().map(Link::to));
     }
+
+    List<String> switches() {
+      return entrances().map(port -> port.dpid().toString()).toList();
+    }
   }
 
   static Steering read(AppContext context) {
@@ -51,12 +56,9 @@ record Steering(
     Map<Match, Map<ConnectPoint, FlowEntry>> rules = new HashMap<>();
     for (DatapathId dpid : topology.switches().keySet()) {
       for (FlowEntry entry : context.ownFlows(dpid)) {
-        // A disconnected switch would never confirm the removal.
-        if (entry.state() != FlowState.PENDING_REMOVE || topology.connected().contains(dpid)) {
-          rules
-              .computeIfAbsent(LargeFlow.headersOf(entry.rule()), any -> new HashMap<>())
-              .put(LargeFlow.entranceOf(entry.rule()), entry);
-        }
+        rules
+            .computeIfAbsent(LargeFlow.headersOf(entry.rule()), any -> new HashMap<>())
+            .put(LargeFlow.entranceOf(entry.rule()), entry);
       }
     }
     return new Steering(rules, topology, ProtectedPorts.all(view));

@@ -14,15 +14,8 @@ import java.util.Optional;
  * Finds large flows, and moves them to paths with room, as Hedera does (Al-Fares and others, NSDI
  * 2010). All other traffic stays with the app "forwarding".
  *
- * <p>To try a {@link FlowPlacement} of your own, install a subclass:
- *
- * <pre>{@code
- * public class MyApp extends TrafficEngineering {
- *   public MyApp() {
- *     super("my-app", (flows, capacities) -> flows.stream().map(f -> f.paths().get(0)).toList());
- *   }
- * }
- * }</pre>
+ * <p>To try a {@link FlowPlacement} of your own, install a subclass that passes it to the
+ * constructor. The guide "Route around congestion" has an example.
  */
 @PublicApi
 public class TrafficEngineering implements App {
@@ -92,6 +85,7 @@ public class TrafficEngineering implements App {
     context.onEvent(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.LinkChanged
+              || event instanceof NetworkEvent.FlowChanged
               || event instanceof NetworkEvent.SwitchChanged) {
             planner.updateSoon();
           }
@@ -109,11 +103,13 @@ public class TrafficEngineering implements App {
               flow.sender(),
               flow.receiver(),
               flow.kbps() / 1e3,
-              route.stream()
-                  .flatMap(Steering.Route::entrances)
-                  .map(port -> port.dpid().toString())
-                  .toList(),
-              route.map(Steering.Route::reason).orElse("it is left to the app forwarding")));
+              route.map(Steering.Route::switches).orElse(List.of()),
+              route
+                  .map(Steering.Route::reason)
+                  .orElse(
+                      flow.egress(rules.topology()).isEmpty()
+                          ? "it is routed, or its receiver is unknown"
+                          : "it keeps its usual path")));
     }
     return list;
   }

@@ -72,6 +72,10 @@ public record TestTraffic(
                 parts[1], 1, 0xffff, "the port must be from 1 to 65535, not " + parts[1])
             : 0;
     checkArgument(!from.equals(to), "the hosts must differ");
+    checkArgument(
+        to.prefix().filter(prefix -> prefix.address().isMulticastAddress()).isEmpty(),
+        "%s is a multicast address, and a trace follows a packet to one host. Name that host instead",
+        to);
     return new TestTraffic(from, to, protocol.number(), SOURCE_PORT, port, /* isReply= */ false);
   }
 

@@ -47,7 +47,7 @@ class AnnealingTest {
 
     assertThat(place(on(direct, 4, direct, around), on(direct, 4, direct, around)))
         .containsExactly(direct, direct);
-    assertThat(place(on(direct, 99, direct, around), on(direct, 99, direct, around)))
+    assertThat(place(on(direct, 10, direct, around), on(direct, 10, direct, around)))
         .containsExactlyInAnyOrder(direct, around);
   }
 
@@ -62,9 +62,9 @@ class AnnealingTest {
   void shouldMoveSeveralFlowsIfNoSingleMoveHelps() {
     assertThat(
             place(
-                on(over(1), 99, over(1)),
-                on(over(1), 99, over(1), over(2)),
-                on(over(2), 99, over(2), over(3))))
+                on(over(1), 10, over(1)),
+                on(over(1), 10, over(1), over(2)),
+                on(over(2), 10, over(2), over(3))))
         .containsExactly(over(1), over(2), over(3));
   }
 }

@@ -168,4 +168,56 @@ class TrafficEngineeringTest {
     assertThat(rulesOfApp()).isEmpty();
     assertThat(send(1)).isZero();
   }
+
+  private void addRule(int dpid, String text) {
+    FlowRule rule = RuleText.parse(new DatapathId(dpid), text).owner("user").build();
+    fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
+    fabric.advance(Duration.ofSeconds(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"table=0,udp,actions=drop", "table=5,ip,ip_dst=10.0.0.2,actions=output:1"})
+  void shouldMoveNoFlowIntoARuleOfOthers(String rule) {
+    send(5);
+
+    addRule(4, rule);
+
+    assertThat(send(5)).isZero();
+    assertEachPacketHasArrivedOnce();
+  }
+
+  @Test
+  void shouldMoveAFlowThroughAFirewallThatAllowsIt() {
+    addRule(4, "table=5,priority=20,udp,actions=goto_table:6");
+    addRule(4, "table=5,priority=10,ip,actions=drop");
+    send(5);
+
+    assertThat(send(5)).isEqualTo(5 * PACKETS_PER_SECOND);
+    assertEachPacketHasArrivedOnce();
+  }
+
+  @Test
+  void shouldMoveNoFlowAroundADropRule() {
+    send(5);
+    int arrivedBefore = sent;
+
+    addRule(2, "table=5,udp,in_port=1,actions=drop");
+
+    assertThat(send(5)).isZero();
+    LARGE.forEach(port -> assertThat(receiver.heardUdp(sender, port)).isEqualTo(arrivedBefore));
+  }
+
+  @Test
+  void shouldKeepAPathWhileItsFirstSwitchHasNoController() {
+    send(5);
+
+    for (int dpid : List.of(1, 3)) {
+      fabric.stall(dpid);
+      fabric.network().apply(new NetworkCommand.DisconnectSwitch(new DatapathId(dpid)));
+    }
+
+    assertThat(send(30)).isEqualTo(30 * PACKETS_PER_SECOND);
+    assertEachPacketHasArrivedOnce();
+  }
 }

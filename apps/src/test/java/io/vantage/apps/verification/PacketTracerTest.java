@@ -2,9 +2,11 @@ package io.vantage.apps.verification;
 
 import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.acl.Acl;
 import io.vantage.apps.forwarding.Forwarding;
+import io.vantage.apps.policy.Endpoint;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.DatapathId;
@@ -106,6 +108,13 @@ class PacketTracerTest {
     assertThat(trace().steps().get(0).refused())
         .extracting(FlowEntry::reason)
         .containsExactly("table full");
+  }
+
+  @Test
+  void shouldRefuseAMulticastAddressInsteadOfCallingItUnreachable() {
+    assertThatThrownBy(
+            () -> TestTraffic.of(Endpoint.parse("h1"), Endpoint.parse("239.1.1.1"), "udp/5001"))
+        .hasMessageContaining("is a multicast address");
   }
 
   @Test

@@ -288,6 +288,11 @@ public final class AppControl implements AutoCloseable {
             .orElseGet(() -> local.description(name));
   }
 
+  /** Returns the names of the Java apps of a type that run on this replica. */
+  public List<String> running(Class<?> type) {
+    return list().keySet().stream().filter(name -> local.caller(name, type).isPresent()).toList();
+  }
+
   /** Passes a REST request to an app, or returns empty if the app does not run. */
   public Optional<CompletableFuture<AppRequest.Response>> serve(String name, AppRequest request) {
     return remote.serve(name, request).or(() -> local.serve(name, request, AppControl::encode));

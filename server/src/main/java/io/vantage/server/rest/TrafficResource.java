@@ -1,7 +1,7 @@
 package io.vantage.server.rest;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.vantage.apps.traffic.TrafficEngineeringApp;
+import io.vantage.apps.traffic.TrafficEngineering;
 import io.vantage.northbound.AppRequest;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
@@ -12,16 +12,17 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.remote.RemoteApps;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
-/** Serves the large flows, which the app itself lists. */
+/** Serves the large flows, which the app or a subclass of it lists. */
 record TrafficResource(AppControl apps) implements TrafficApi {
   @Override
-  public List<LargeFlowResponse> listLargeFlows(Optional<String> app) {
-    String name = app.orElse(TrafficEngineeringApp.NAME);
-    if (!apps.list().containsKey(name)) {
-      throw ApiException.notFound("no app", name, apps.list().keySet());
-    }
+  public List<LargeFlowResponse> listLargeFlows() {
+    return apps.running(TrafficEngineering.class).stream()
+        .flatMap(name -> flowsOf(name).stream())
+        .toList();
+  }
+
+  private List<LargeFlowResponse> flowsOf(String name) {
     return apps.serve(name, new AppRequest("GET", "large-flows", Map.of(), ""))
         .map(
             answer ->

@@ -4,7 +4,6 @@ import io.vantage.model.DatapathId;
 import io.vantage.server.api.schema.Description;
 import io.vantage.server.api.schema.Route;
 import java.util.List;
-import java.util.Optional;
 
 /** The operations for the app "traffic-engineering". */
 @Description("Large flows of the app 'traffic-engineering'.")
@@ -18,8 +17,10 @@ public interface TrafficApi {
       @Description("Its switches, or empty if the app does not steer it.") List<DatapathId> path,
       @Description("Why it has this path.") String reason) {}
 
-  @Route(value = "GET traffic", notes = "The list is empty while the app does not run.")
+  @Route(
+      value = "GET traffic",
+      notes =
+          "This includes the flows of your own subclass of the app. The list is empty while neither runs.")
   @Description("Lists the large flows that the app traffic-engineering has found")
-  List<LargeFlowResponse> listLargeFlows(
-      @Description("The name of your own variant of that app.") Optional<String> app);
+  List<LargeFlowResponse> listLargeFlows();
 }

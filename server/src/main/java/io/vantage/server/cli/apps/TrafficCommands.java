@@ -8,7 +8,6 @@ import io.vantage.server.cli.base.ReadOptions;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** The commands for the app "traffic-engineering". */
 @Command(name = "traffic", description = "Lists the large flows of the app 'traffic-engineering'.")
@@ -16,13 +15,10 @@ public final class TrafficCommands {
   @Command(
       description = "Lists the large flows, their paths, and why they have them.",
       footer = "  vantage traffic list --watch")
-  static void list(
-      @Mixin ReadOptions api,
-      @Option(names = "--app", paramLabel = "APP", description = "Your own variant of the app.")
-          Optional<String> app) {
+  static void list(@Mixin ReadOptions api) {
     api.list(
         "traffic",
-        () -> api.of(TrafficApi.class).listLargeFlows(app),
+        () -> api.of(TrafficApi.class).listLargeFlows(),
         new Columns<LargeFlowResponse>()
             .add("PROTOCOL", LargeFlowResponse::protocol)
             .add("FROM", LargeFlowResponse::from)
@@ -31,9 +27,9 @@ public final class TrafficCommands {
             .add("PATH", flow -> flow.path().isEmpty() ? "-" : Joiner.on(" ").join(flow.path()))
             .add("REASON", LargeFlowResponse::reason),
         flows -> {
-          if (flows.isEmpty() && app.isEmpty()) {
+          if (flows.isEmpty()) {
             api.note(
-                "Large flows are found while the app runs: vantage app start traffic-engineering");
+                "A flow is listed after about three seconds, if the app traffic-engineering runs.");
           }
         });
   }

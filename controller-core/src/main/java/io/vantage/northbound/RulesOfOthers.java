@@ -1,0 +1,59 @@
+package io.vantage.northbound;
+
+import io.vantage.model.DatapathId;
+import io.vantage.model.layout.AppStage;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.network.NetworkView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A snapshot of the rules of a switch that come before those of an app which {@linkplain
+ * App#yieldsToOthers yields}. It tests whether they may drop or forward some packets of a match.
+ *
+ * @param rules by table, and then by descending priority
+ */
+record RulesOfOthers(List<FlowRule> rules) implements Predicate<Match> {
+  static RulesOfOthers on(NetworkView view, DatapathId dpid) {
+    return new RulesOfOthers(
+        DesiredRules.rulesOn(view, dpid, RulesOfOthers::comesFirst)
+            .sorted(
+                Comparator.comparingInt(FlowRule::table)
+                    .thenComparing(FlowRule::priority, Comparator.reverseOrder()))
+            .toList());
+  }
+
+  /** The built-in policies do not count, because they decide at the edge, whatever the path is. */
+  private static boolean comesFirst(FlowRule rule) {
+    if (rule.table() <= Stage.FORWARDING.ordinal()) {
+      return !rule.isTableMiss() && !Stage.values()[rule.table()].owner().equals(rule.owner());
+    }
+    return AppStage.isOwn(rule.table())
+        && !AppStage.yields(rule.table())
+        && !(rule.isTableMiss() && rule.drops());
+  }
+
+  @Override
+  public boolean test(Match packets) {
+    List<Integer> passedTables = new ArrayList<>();
+    for (FlowRule rule : rules) {
+      if (!passedTables.contains(rule.table()) && rule.match().overlaps(packets)) {
+        if (decides(rule)) {
+          return true;
+        } else if (rule.match().covers(packets)) {
+          passedTables.add(rule.table());
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean decides(FlowRule rule) {
+    int next = rule.gotoTable().orElse(AppStage.FIRST_OF_PIPELINES);
+    return next >= AppStage.FIRST_OF_PIPELINES && !AppStage.combines(next);
+  }
+}
