@@ -31,6 +31,7 @@ SEEDS = range(1, 6)
 PAYLOAD_SHARE = 1448 / 1514
 SETTLE_SECONDS = 5
 APP = "/api/v1/apps/traffic-engineering"
+TABLE_OF_APP = 50
 Route = Sequence[tuple[str, str]]
 
 
@@ -207,10 +208,12 @@ def traffic_watch(controller: Vantage, seconds: float) -> Figures:
         before, percent = messages(), controller.cpu_percent(seconds)
         yield f"{name}: OpenFlow messages per second", (messages() - before) / seconds
         yield f"{name}: CPU time, % of a core", percent
+        tables = [ofctl("dump-aggregate", each.name, f"table={TABLE_OF_APP}") for each in net.switches]
         yield (
-            f"{name}: rules",
-            sum(int(ofctl("dump-aggregate", each.name).split("flow_count=")[1]) for each in net.switches),
+            f"{name}: steered flows",
+            sum(bool(each["path"]) for each in json.loads(controller.call("/api/v1/traffic"))["traffic"]),
         )
+        yield f"{name}: rules of the app", sum(int(each.split("flow_count=")[1]) for each in tables)
 
     def send(sources: list[tuple[socket.socket, str]]) -> None:
         while not is_over.wait(0.5):
@@ -226,6 +229,7 @@ def traffic_watch(controller: Vantage, seconds: float) -> Figures:
         net = emulation.net
         stack.callback(is_over.set)
         for host in net.hosts:  # Nine further hosts share the port of each real one.
+            host.cmd("sysctl net.ipv6.conf.default.router_solicitations=0")  # Their floods would hide the app's cost.
             for i in range(9):
                 host.cmd(f"ip link add link {host.intf()} v{i} up type macvlan")
         until("the hosts", lambda: len(json.loads(controller.call("/api/v1/hosts"))["hosts"]) >= 1000)
@@ -233,6 +237,7 @@ def traffic_watch(controller: Vantage, seconds: float) -> Figures:
             for interface in switch.intfList():
                 interface.params["bw"] = 0.2
         cluster.store_bandwidths(controller.hosts[0], net.switches)
+        time.sleep(60)  # Java compiles what the start of the network has needed.
         for load in "idle", "100 large flows":
             if load != "idle":
                 sources = []
@@ -241,10 +246,6 @@ def traffic_watch(controller: Vantage, seconds: float) -> Figures:
                     stack.enter_context(socket_in(receiver, socket.SOCK_DGRAM)).bind(("", 9))
                     sources.append((stack.enter_context(socket_in(host, socket.SOCK_DGRAM)), receiver.IP()))
                 pool.submit(send, sources)
-            for state in "stopped", "running":
+            for state in "running", "stopped":
                 controller.call(f"{APP}/state", "PUT", json.dumps({"state": state}).encode())
                 yield from measure(f"{load}, the app is {state}")
-        yield (
-            "large flows that the app steers",
-            sum(bool(each["path"]) for each in json.loads(controller.call("/api/v1/traffic"))["traffic"]),
-        )
