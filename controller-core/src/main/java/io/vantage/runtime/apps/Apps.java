@@ -226,6 +226,15 @@ public final class Apps implements AutoCloseable {
   }
 
   /**
+   * Returns a task that stops a running app, unless it has been started again meanwhile. A built-in
+   * app needs this, because all its starts use the same object.
+   */
+  public Runnable stopperOf(String name) {
+    AppRuntime started = runtime(name).orElseThrow();
+    return () -> runtime(name).filter(now -> now == started).ifPresent(this::stop);
+  }
+
+  /**
    * Returns the commands that remove the stored rules of an app, and then its groups and meters.
    */
   public static List<NetworkCommand> removalOfRules(NetworkView view, String name) {

@@ -2,7 +2,6 @@ package io.vantage.server.apps;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.vantage.northbound.App;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.server.apps.supervisor.AppProcess;
 import io.vantage.server.apps.supervisor.BadAppException;
@@ -62,8 +61,7 @@ final class AppLauncher {
     if (!alreadyRunning.remove(name)) {
       apps.startBuiltIn(BuiltInApps.create(name));
     }
-    App started = apps.instanceOf(name).orElseThrow();
-    return () -> apps.stop(started);
+    return apps.stopperOf(name)::run;
   }
 
   private Instance startJava(String name, AppJar jar) throws BadAppException {

@@ -123,6 +123,16 @@ class AppApiTest {
   }
 
   @Test
+  void shouldKeepABuiltInAppWorkingThatIsStartedAgain() {
+    for (int i = 0; i < 2; i++) {
+      api.send("PUT", "/api/v1/apps/proxy-arp/state", "{\"state\":\"running\"}");
+      awaitState("proxy-arp", "running", "");
+    }
+
+    assertThat(api.get("/api/v1/apps/proxy-arp").has("order")).isTrue();
+  }
+
+  @Test
   void shouldTellInWhichOrderAppsGetPackets() {
     for (String app : List.of("forwarding", "proxy-arp")) {
       api.send("PUT", "/api/v1/apps/" + app + "/state", "{\"state\":\"running\"}");
