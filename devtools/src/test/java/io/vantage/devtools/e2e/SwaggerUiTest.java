@@ -20,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A user tries out the REST API in Swagger UI, with Chromium. */
 @Tag("browser")
 class SwaggerUiTest {
+  private static final String GROUP = ".opblock-tag[data-tag=configuration]";
+
   @Test
   void shouldChangeWithAPastedTokenAndReadWithTheLoginOfTheWebUi(@TempDir Path directory)
       throws IOException {
@@ -32,6 +34,7 @@ class SwaggerUiTest {
       cluster.awaitNetwork(network.size());
       String url = cluster.replicas().get(0).url();
       browser.open(url + "/api/v1/docs");
+      browser.click(GROUP);
       execute(browser, tryOut(browser, "listConfiguration"), 401);
 
       browser.click(".auth-wrapper .authorize");
@@ -48,6 +51,7 @@ class SwaggerUiTest {
       browser.open(ApiClient.webUiOf(url));
       browser.await("the login", TIMEOUT, "'role' in document.body.dataset");
       browser.click("a[href='/api/v1/docs']");
+      browser.click(GROUP);
       assertThat(execute(browser, tryOut(browser, "listConfiguration"), 200)).contains("greeting");
 
       assertThat(browser.exceptions()).isEmpty();

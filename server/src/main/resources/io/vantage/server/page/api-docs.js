@@ -6,6 +6,7 @@ const swaggerUi = window.SwaggerUIBundle({
   url: "/api/v1/openapi.json",
   dom_id: "#swagger-ui",
   deepLinking: true,
+  docExpansion: "none", // With all operations open, the page is too long to find one.
   onComplete: () => {
     if (token()) swaggerUi.preauthorizeApiKey("token", token());
   },
