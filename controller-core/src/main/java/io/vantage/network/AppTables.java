@@ -77,6 +77,40 @@ public final class AppTables {
    */
   public static CompletableFuture<Integer> claim(
       Network network, String app, boolean yields, Predicate<String> runs) {
+    return renewal(network.view(), app).isEmpty()
+        ? take(network, app, yields, runs)
+        : network
+            .change(() -> renewal(network.view(), app).orElseGet(NetworkCommand.LogBarrier::new))
+            .thenCompose(done -> take(network, app, yields, runs));
+  }
+
+  /**
+   * When tables get scarce, an empty one with an old claim may go to another app at any moment. So
+   * its app renews the claim before it adds rules.
+   */
+  private static Optional<NetworkCommand> renewal(NetworkView view, String app) {
+    SortedMap<Integer, Claim> claims = claims(view);
+    return claims.entrySet().stream()
+        .filter(own -> claims.size() > AppStage.MAX_APPS / 2 && own.getValue().app.equals(app))
+        .filter(
+            own -> claims.values().stream().anyMatch(other -> other.number > own.getValue().number))
+        .filter(own -> !hasRules(view, own.getKey()))
+        .findFirst()
+        .map(
+            own ->
+                new NetworkCommand.ReplaceConfiguration(
+                    KEY_PREFIX + own.getKey(),
+                    own.getValue().text(),
+                    Optional.of(newest(claims, app))));
+  }
+
+  private static String newest(Map<Integer, Claim> claims, String app) {
+    return new Claim(1 + claims.values().stream().mapToLong(Claim::number).max().orElse(0), app)
+        .text();
+  }
+
+  private static CompletableFuture<Integer> take(
+      Network network, String app, boolean yields, Predicate<String> runs) {
     return of(network.view(), app)
         .filter(table -> AppStage.yields(table) == yields)
         .map(CompletableFuture::completedFuture)
@@ -84,7 +118,7 @@ public final class AppTables {
             () ->
                 network
                     .change(() -> claimCommand(network.view(), app, yields, runs))
-                    .thenCompose(done -> claim(network, app, yields, runs)));
+                    .thenCompose(done -> take(network, app, yields, runs)));
   }
 
   /** Another app may be faster, so the command may have no effect. */
@@ -101,9 +135,7 @@ public final class AppTables {
     SortedMap<Integer, Claim> claims = claims(view);
     List<Integer> fitting =
         numbers().filter(table -> AppStage.yields(table) == yields).boxed().toList();
-    String claim =
-        new Claim(1 + claims.values().stream().mapToLong(Claim::number).max().orElse(0), app)
-            .text();
+    String claim = newest(claims, app);
     Optional<Integer> free =
         of(view, app)
             .or(
