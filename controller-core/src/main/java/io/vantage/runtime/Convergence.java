@@ -8,6 +8,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
 import io.vantage.model.rule.FlowEntry;
+import io.vantage.network.AppTables;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
@@ -66,7 +67,7 @@ public final class Convergence {
   }
 
   /**
-   * Asks the leaders of all partitions what they are still doing.
+   * Asks the leaders of all partitions, and the apps of other replicas, what they are still doing.
    *
    * @return sentences such as "r2: app acl is changing its rules", or none if the network has
    *     converged. The future completes within three seconds, and never fails
@@ -83,7 +84,24 @@ public final class Convergence {
       leaders.add(leader.get());
       applied.add(new Receipt(log.id(), log.appliedIndex()));
     }
-    return concatenate(leaders.stream().map(leader -> ask(leader, new Request(applied))).toList());
+    Request request = new Request(applied);
+    List<CompletableFuture<List<String>>> answers = new ArrayList<>();
+    leaders.forEach(leader -> answers.add(ask(leader, request)));
+    if (!AppTables.all(view).isEmpty()) { // A Python app may run at a replica that leads nothing.
+      cluster.members().stream()
+          .map(member -> member.id())
+          .filter(
+              id -> !leaders.contains(id) && (id.equals(cluster.local()) || cluster.reaches(id)))
+          .forEach(id -> answers.add(askAboutApps(id, request)));
+    }
+    return concatenate(answers);
+  }
+
+  /** A replica that leads nothing does not hold up the network if it does not answer. */
+  private CompletableFuture<List<String>> askAboutApps(ReplicaId replica, Request request) {
+    return ask(replica, request)
+        .thenApply(
+            work -> work.stream().filter(each -> each.startsWith(replica + ": app ")).toList());
   }
 
   private CompletableFuture<List<String>> ask(ReplicaId leader, Request request) {
