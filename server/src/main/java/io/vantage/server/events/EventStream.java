@@ -52,6 +52,7 @@ final class EventStream implements WriteListener {
 
   private volatile boolean open;
   private volatile boolean failed;
+  private volatile boolean isHeartbeatRequested;
   private long upToDateSinceNanos = System.nanoTime();
   private boolean positionChecked;
   private boolean unflushed;
@@ -78,6 +79,11 @@ final class EventStream implements WriteListener {
 
   void close() {
     end.complete(null);
+  }
+
+  /** Makes the next call of {@link #advance} write something, even if there is no event. */
+  void requestHeartbeat() {
+    isHeartbeatRequested = true;
   }
 
   @Override
@@ -120,11 +126,13 @@ final class EventStream implements WriteListener {
       cursor.restartIfFromOtherCluster(cluster, text);
     }
     boolean more = cursor.write(text);
-    if (text.size() == 0 && !more && nowNanos - lastWriteNanos >= heartbeatNanos) {
+    boolean isHeartbeatDue = isHeartbeatRequested || nowNanos - lastWriteNanos >= heartbeatNanos;
+    if (text.size() == 0 && !more && isHeartbeatDue) {
       writeLineWithId(": heartbeat\n");
     }
     if (text.size() > 0) {
       lastWriteNanos = nowNanos;
+      isHeartbeatRequested = false;
       out.write(text.toByteArray());
       text.reset();
       unflushed = true;

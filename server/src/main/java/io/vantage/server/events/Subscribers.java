@@ -154,6 +154,10 @@ public final class Subscribers implements AutoCloseable {
     if (thread.isShutdown()) {
       throw ApiException.unavailable("the replica is stopping");
     }
+    // Only a write shows that a subscriber has left. Without these, a script that connects again
+    // and again would use up all permits between two regular heartbeats.
+    streams.forEach(EventStream::requestHeartbeat);
+    wakeUp();
     Runnable release = permits.acquire(Authenticator.caller(context));
     EventStream stream = new EventStream(cursor, cluster, limits.heartbeat(), out, this::wakeUp);
     streams.add(stream);

@@ -67,6 +67,21 @@ class EventLimitsTest {
   }
 
   @Test
+  void shouldNoticeThatSubscribersHaveLeftWhenOthersCome() throws IOException {
+    var limits = new Subscribers.Limits(4, KEPT, Duration.ofHours(1), Duration.ofHours(2));
+    try (TestApi idle = new TestApi(KEPT, limits)) {
+      for (int i = 0; i < 3 * limits.subscribers(); i++) {
+        try (Socket brief = subscribeWithoutReading(idle)) {
+          assertThat(brief.getInputStream().readNBytes(12))
+              .asString(StandardCharsets.US_ASCII)
+              .isEqualTo("HTTP/1.1 200");
+        }
+        await().until(() -> idle.subscribers() < limits.subscribers());
+      }
+    }
+  }
+
+  @Test
   @Tag("slow")
   void shouldSendAwayWhoDoesNotReadAndKeepTheOthersGoing() throws IOException {
     EventTap reader = EventTap.open(api.url(), "?partition=p1", "");
