@@ -38,8 +38,13 @@ public final class Convergence {
 
   private static final Duration REQUEST_TIMEOUT = STEP_TIMEOUT.multipliedBy(3);
 
-  /** Names the log entries that the asking replica has applied, so that the answer covers them. */
-  record Request(List<Receipt> applied) {}
+  /**
+   * Asks a replica for its pending work.
+   *
+   * @param applied the log entries that the asking replica has applied, and the answer must cover
+   * @param isLeader whether the asked replica leads a partition. Otherwise, only its apps count
+   */
+  record Request(List<Receipt> applied, boolean isLeader) {}
 
   record Response(List<String> pendingWork) {}
 
@@ -47,17 +52,14 @@ public final class Convergence {
   private final NetworkView view;
   private final MasteredSwitches switches;
   private final Edges edges;
-
   private final Apps apps;
 
   Convergence(
       Cluster cluster, NetworkView view, MasteredSwitches switches, Edges edges, Apps apps) {
-
     this.cluster = cluster;
     this.view = view;
     this.switches = switches;
     this.edges = edges;
-
     this.apps = apps;
   }
 
@@ -84,32 +86,25 @@ public final class Convergence {
       leaders.add(leader.get());
       applied.add(new Receipt(log.id(), log.appliedIndex()));
     }
-    Request request = new Request(applied);
     List<CompletableFuture<List<String>>> answers = new ArrayList<>();
-    leaders.forEach(leader -> answers.add(ask(leader, request)));
+    leaders.forEach(leader -> answers.add(ask(leader, new Request(applied, true))));
     if (!AppTables.all(view).isEmpty()) { // A Python app may run at a replica that leads nothing.
       cluster.members().stream()
           .map(member -> member.id())
           .filter(
               id -> !leaders.contains(id) && (id.equals(cluster.local()) || cluster.reaches(id)))
-          .forEach(id -> answers.add(askAboutApps(id, request)));
+          .forEach(id -> answers.add(ask(id, new Request(applied, false))));
     }
     return concatenate(answers);
   }
 
   /** A replica that leads nothing does not hold up the network if it does not answer. */
-  private CompletableFuture<List<String>> askAboutApps(ReplicaId replica, Request request) {
-    return ask(replica, request)
-        .thenApply(
-            work -> work.stream().filter(each -> each.startsWith(replica + ": app ")).toList());
-  }
-
-  private CompletableFuture<List<String>> ask(ReplicaId leader, Request request) {
+  private CompletableFuture<List<String>> ask(ReplicaId replica, Request request) {
     return PENDING_WORK
-        .call(cluster.messaging(), leader, request, REQUEST_TIMEOUT)
+        .call(cluster.messaging(), replica, request, REQUEST_TIMEOUT)
         .thenApply(Response::pendingWork)
-        .exceptionally(error -> List.of("no answer in time"))
-        .thenApply(work -> work.stream().map(each -> leader + ": " + each).toList());
+        .exceptionally(error -> request.isLeader ? List.of("no answer in time") : List.of())
+        .thenApply(work -> work.stream().map(each -> replica + ": " + each).toList());
   }
 
   /** Checks the switches before the apps, because what discovery finds gives the apps new work. */
@@ -125,6 +120,7 @@ public final class Convergence {
         .thenCompose(
             caughtUp ->
                 workOnSwitches()
+                    .filter(work -> request.isLeader)
                     .map(work -> CompletableFuture.completedFuture(List.of(work)))
                     .orElseGet(
                         () -> concatenate(apps.runtimes().map(Convergence::workOf).toList())));

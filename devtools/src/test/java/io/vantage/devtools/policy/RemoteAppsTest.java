@@ -19,6 +19,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Refusal;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.runtime.apps.PacketFilter;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
@@ -29,6 +30,7 @@ import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -186,6 +188,21 @@ class RemoteAppsTest {
   }
 
   @Test
+  void shouldNotConvergeWhileAnAppIsBusyAtAReplicaThatLeadsNothing() throws Exception {
+    run(
+        1,
+        world -> {
+          world.lead(world.replica(2));
+          Client client = world.subscribe("a", 0, FIRST, false, Match.of(MatchField.ARP));
+          world.simulation.sleep(Duration.ofSeconds(3));
+          assertThat(world.pendingWork(2)).isEmpty();
+
+          client.isBusy = true;
+          assertThat(world.pendingWork(2)).containsExactly("r1: app a is changing its rules");
+        });
+  }
+
+  @Test
   void shouldEndTheOlderOfTwoAppsWithOneName() throws Exception {
     run(
         1,
@@ -283,6 +300,7 @@ class RemoteAppsTest {
     private int delayMillis = 20;
     private int offered;
     private boolean isSubscribed;
+    private boolean isBusy;
 
     Client(ScheduledExecutorService thread, int port) {
       this.thread = thread;
@@ -313,7 +331,7 @@ class RemoteAppsTest {
 
     @Override
     public boolean isBusy() {
-      return false;
+      return isBusy;
     }
 
     @Override
@@ -397,6 +415,20 @@ class RemoteAppsTest {
     void at(int replica, Runnable code) {
       replica(replica).call(0, controller -> code.run());
       simulation.sleep(Duration.ofMillis(100));
+    }
+
+    List<String> pendingWork(int replica) {
+      CompletableFuture<List<String>> work = new CompletableFuture<>();
+      replica(replica)
+          .call(
+              0,
+              it ->
+                  it.startAdministration(() -> true, List::of, new Captures(Clock.systemUTC()))
+                      .switches
+                      .pendingWork()
+                      .thenAccept(work::complete));
+      simulation.sleep(Duration.ofSeconds(3));
+      return work.getNow(List.of("no answer"));
     }
 
     void beginToLead(SimulatedReplica leader) {
