@@ -9,7 +9,6 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.PacketHandler;
 import io.vantage.northbound.Switch;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -71,9 +70,6 @@ public final class AppRuntime implements AutoCloseable {
   /** The app, or empty once it is suspended, so that its memory can be freed. */
   private volatile Optional<App> app;
 
-  /** Identifies the app even after it is suspended. */
-  private final WeakReference<App> identity;
-
   private volatile Optional<String> suspensionReason = Optional.empty();
 
   AppRuntime(
@@ -83,7 +79,6 @@ public final class AppRuntime implements AutoCloseable {
       TimeSource time,
       Function<AppRuntime, RuntimeContext> contextFactory) {
     this.app = Optional.of(app);
-    this.identity = new WeakReference<>(app);
     this.name = app.name();
     this.description = app.description();
     this.isolation = isolation;
@@ -108,10 +103,6 @@ public final class AppRuntime implements AutoCloseable {
   boolean wants(PacketIn packet) {
     return app.orElse(null) instanceof Turn.Taker
         || !context.registrations.handlersFor(packet).isEmpty();
-  }
-
-  boolean runs(App instance) {
-    return identity.get() == instance;
   }
 
   /** Records an exception that a remote app has reported. */

@@ -129,7 +129,6 @@ public final class Apps implements AutoCloseable {
       Function<AppRuntime, RuntimeContext> contextFactory) {
     this.switches = switches;
     this.router = router;
-
     this.time = time;
     this.contextFactory = contextFactory;
     this.network = network;
@@ -207,11 +206,6 @@ public final class Apps implements AutoCloseable {
     runtime(name).ifPresent(this::stop);
   }
 
-  /** Stops an app, unless it has already been replaced by another one with the same name. */
-  public void stop(App app) {
-    running.stream().filter(each -> each.runs(app)).findAny().ifPresent(this::stop);
-  }
-
   private void stop(AppRuntime app) {
     app.close();
     synchronized (this) {
@@ -226,12 +220,12 @@ public final class Apps implements AutoCloseable {
   }
 
   /**
-   * Returns a task that stops a running app, unless it has been started again meanwhile. A built-in
-   * app needs this, because all its starts use the same object.
+   * Returns a task that stops the app that runs under a name now. The task does nothing if that app
+   * has been replaced meanwhile, for example by its next version.
    */
   public Runnable stopperOf(String name) {
-    AppRuntime started = runtime(name).orElseThrow();
-    return () -> runtime(name).filter(now -> now == started).ifPresent(this::stop);
+    Optional<AppRuntime> started = runtime(name);
+    return () -> started.filter(app -> running.contains(app)).ifPresent(this::stop);
   }
 
   /**

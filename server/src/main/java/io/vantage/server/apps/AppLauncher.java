@@ -76,8 +76,9 @@ final class AppLauncher {
       loaded.loader().close();
       throw e;
     }
+    Runnable stopper = apps.stopperOf(name);
     return () -> {
-      apps.stop(loaded.app());
+      stopper.run();
       loaded.loader().close();
     };
   }

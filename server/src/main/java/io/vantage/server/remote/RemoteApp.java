@@ -53,6 +53,9 @@ final class RemoteApp implements InternalApp, Turn.Taker {
   volatile Lease lease;
   volatile boolean stopped;
 
+  /** Stops this proxy, but no app that has replaced it. Only the worker thread uses it. */
+  Runnable stopper = () -> {};
+
   // Both are set by start, before the first packet.
   volatile InternalContext context;
   private volatile Neighbours neighbours;

@@ -355,7 +355,7 @@ public final class RemoteApps implements AutoCloseable {
       // While a standby takes over, the packets wait for it.
       if (!newest.containsKey(app.name()) && !copies.hasStandby(app.name())) {
         running.remove(app.name());
-        apps.stop(app);
+        app.stopper.run();
       }
     }
     newest.values().forEach(this::run);
@@ -378,7 +378,9 @@ public final class RemoteApps implements AutoCloseable {
     }
 
     try {
-      apps.start(new RemoteApp(this, lease), Apps.Isolation.OTHER_PROCESS);
+      RemoteApp proxy = new RemoteApp(this, lease);
+      apps.start(proxy, Apps.Isolation.OTHER_PROCESS);
+      proxy.stopper = apps.stopperOf(proxy.name());
     } catch (AppFailedException stopping) {
       // This replica is stopping, so the proxy is no longer needed.
     }
