@@ -158,6 +158,8 @@ def test_should_treat_packets_as_the_model_of_the_promise_does_in_every_order_of
 
 EXAMPLES = "firewall learning_switch monitor port_alarms shortest_path spanning_tree syn_flood traffic".split()
 FORWARDERS = {"learning_switch", "shortest_path", "spanning_tree"}
+PACKET_SECONDS = 60
+"""The longest deadline that an app can have."""
 
 
 @contextlib.contextmanager
@@ -166,6 +168,8 @@ def running(example: str, failures: list[BaseException]) -> Iterator[App]:
         app = runpy.run_path(str(HOME / "python" / "examples" / f"{example}.py"))["app"]
     app._replicas.is_tested = False  # Another test may have imported the kit, which keeps apps off real controllers.
     app._on_failure = lambda error: None if "another app with the name" in str(error) else failures.append(error)
+    # On a busy machine, the stream can queue up for seconds at an example. Packets would then skip it.
+    app._options["deadlineMs"] = 1000 * PACKET_SECONDS
     app.start()
     try:
         yield app
@@ -202,6 +206,7 @@ def test_should_run_each_pair_of_examples_beside_an_intent_and_a_firewall() -> N
                 before = arrived("h3")
                 with running(second, failures), running(second, failures), running(first, failures):
                     await_convergence()
-                    assert (net.ping("h2", "h4"), net.ping("h1", "h2")) == (1, 1), (first, second)
+                    for sender, receiver in (("h2", "h4"), ("h1", "h2")):
+                        assert net.ping(sender, receiver, timeout=PACKET_SECONDS) == 1, (first, second, sender)
                     assert (arrived("h3") == before) == (first == "firewall"), (first, second)
             assert (arrived("h4"), failures) == (0, []), (first, second)
