@@ -6,6 +6,7 @@ import static io.vantage.apps.forwarding.plan.SmallNetwork.Knowledge.ONE_WAY;
 import static io.vantage.apps.forwarding.plan.SmallNetwork.Knowledge.SILENT;
 import static io.vantage.apps.forwarding.plan.SmallNetwork.Knowledge.WORKING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
@@ -36,7 +37,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Lets each link of each small network fail and return, and visits every state that the switches
@@ -47,7 +49,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * commit is on its way. That is what {@link Transition#FORWARD_DELAY} is for.
  *
  * <p>Networks that differ only in the numbers of their switches are tried once, because the numbers
- * only break ties. {@code -DallNumberings} tries them all, which takes about an hour.
+ * only break ties. {@code -DallNumberings} tries them all. {@code -DfiveSwitches} tries networks of
+ * five switches, which takes minutes, or about an hour with all numberings.
  */
 class TransitionTest {
   @Test
@@ -57,11 +60,17 @@ class TransitionTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"2, 1", "3, 3", "4, 1", "5, 0"})
+  @MethodSource("sizes")
   void shouldNeverLoopOrDoubleAFrame(int switches, int maxDoubledLinks) {
     SmallNetwork.all(switches, maxDoubledLinks)
         .filter(network -> Boolean.getBoolean("allNumberings") || network.standsForItsShape())
         .forEach(TransitionTest::tryEachLink);
+  }
+
+  private static List<Arguments> sizes() {
+    return Boolean.getBoolean("fiveSwitches")
+        ? List.of(arguments(5, 0))
+        : List.of(arguments(2, 1), arguments(3, 3), arguments(4, 1));
   }
 
   private static void tryEachLink(SmallNetwork network) {
