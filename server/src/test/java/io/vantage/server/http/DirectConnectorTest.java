@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Lets the idle timeout expire during a response that is larger than the buffers of a socket. */
 class DirectConnectorTest {
-  private static final int BODY_BYTES = 24 << 20;
+  private static final int BODY_BYTES = 2 << 20;
   private static final int IDLE_MILLIS = 1_000;
 
   private final Server server = new Server();
@@ -38,6 +38,8 @@ class DirectConnectorTest {
     DirectConnector connector =
         new DirectConnector(server, new HttpConfiguration(), "127.0.0.1", 0, Optional.empty());
     connector.setIdleTimeout(TIMEOUT_MILLIS);
+    // Otherwise, Linux may enlarge the buffer while the client reads, and so wake the writer.
+    connector.setAcceptedSendBufferSize(200 << 10);
     server.addConnector(connector);
     server.setHandler(
         new Handler.Abstract() {
@@ -49,7 +51,7 @@ class DirectConnectorTest {
         });
     server.start();
 
-    client.setReceiveBufferSize(64 << 10);
+    client.setReceiveBufferSize(8 << 10);
     client.setSoTimeout(TIMEOUT_MILLIS);
     client.connect(new InetSocketAddress("127.0.0.1", connector.getLocalPort()));
     client.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -66,7 +68,7 @@ class DirectConnectorTest {
 
   @Test
   void shouldKeepAClientThatReadsSlowly() throws IOException {
-    int firstBytes = 400 << 10;
+    int firstBytes = 64 << 10; // too few to make the socket writable
     client.getInputStream().skipNBytes(firstBytes);
 
     // Jetty checks a shorter timeout at once, so the timeout expires exactly one time.
