@@ -1,5 +1,6 @@
 package io.vantage.path;
 
+import com.google.common.primitives.Doubles;
 import com.google.common.primitives.Longs;
 import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
@@ -116,7 +117,7 @@ public final class LinkMetrics {
    */
   public Optional<Long> capacityKbps(Link link) {
     return setting(Setting.CAPACITY_MBPS, link, Constraints.MAX_BANDWIDTH_MBPS)
-        .map(mbps -> mbps * 1_000)
+        .map(mbps -> Math.max(1, Math.round(mbps * 1_000)))
         .or(() -> declaredKbps(link.from()))
         .or(
             () ->
@@ -145,7 +146,9 @@ public final class LinkMetrics {
 
   /** Returns the weight that a user has set, or 1. */
   public long weight(Link link) {
-    return setting(Setting.WEIGHT, link, MAX_WEIGHT).orElse(1L);
+    return setting(Setting.WEIGHT, link, MAX_WEIGHT)
+        .map(weight -> (long) Math.ceil(weight))
+        .orElse(1L);
   }
 
   /**
@@ -169,9 +172,9 @@ public final class LinkMetrics {
         });
   }
 
-  private Optional<Long> setting(Setting setting, Link link, long max) {
+  private Optional<Double> setting(Setting setting, Link link, long max) {
     return Optional.ofNullable(configuration.get(setting.key(link)))
-        .map(Longs::tryParse)
+        .map(Doubles::tryParse)
         .filter(value -> value > 0 && value <= max);
   }
 

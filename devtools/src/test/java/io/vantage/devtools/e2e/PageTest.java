@@ -8,9 +8,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.text.MatchText;
 import io.vantage.seer.elector.ManualTransfers;
+import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.api.apps.AppApi.AppStateRequest;
 import io.vantage.server.api.apps.AppApi.RunState;
@@ -43,6 +45,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -223,6 +228,31 @@ class PageTest {
         });
 
     awaitText("details", "Busiest links.*s6.*kbit");
+  }
+
+  @Test
+  void shouldRelateTheLoadOfALinkToItsCapacity() {
+    TopologyApi api = cluster.api(1, TopologyApi.class);
+    Link link = api.listLinks(Optional.empty(), false, false).get(0).link();
+    Consumer<Double> setCapacity =
+        mbps ->
+            api.changeLink(
+                link.from().dpid(),
+                new PortNumber(link.from().port()),
+                new TopologyApi.LinkRequest(Optional.empty(), Optional.of(mbps)));
+    String key =
+        Stream.of(link.from(), link.to())
+            .map(end -> end.dpid() + "/" + end.port())
+            .sorted()
+            .collect(Collectors.joining("-"));
+
+    try {
+      setCapacity.accept(0.5);
+      openPage(1, "#chosen=link+" + key);
+      awaitText("details", "% of 500 kbit.*% of 500 kbit");
+    } finally {
+      setCapacity.accept(0.0);
+    }
   }
 
   @Test

@@ -29,6 +29,7 @@ import io.vantage.server.api.HostName;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.TopologyApi;
 import io.vantage.server.apps.AppControl;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -123,10 +124,11 @@ record TopologyResource(
     return fresh ? loads.currentMetrics().join() : LinkMetrics.of(state.view());
   }
 
-  private static NetworkCommand set(String key, long value) {
+  private static NetworkCommand set(String key, double value) {
     return value == 0
         ? new NetworkCommand.RemoveConfiguration(key)
-        : new NetworkCommand.SetConfiguration(key, Long.toString(value));
+        : new NetworkCommand.SetConfiguration(
+            key, BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());
   }
 
   @Override

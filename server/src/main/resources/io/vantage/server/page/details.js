@@ -187,10 +187,10 @@ export class Details {
   #linkData(key) {
     const link = [...this.#network.links, ...this.#network.lostLinks].find(each => each.key === key);
     if (!link) return null;
-    const load = [[link.a, link.b], [link.b, link.a]].map(([from, to]) => {
+    const { fromA, fromB } = link.capacitiesMbps;
+    const load = [[link.a, link.b, fromA], [link.b, link.a, fromB]].map(([from, to, mbps]) => {
       const rate = this.#network.counters.between(from, to);
-      const kbps = this.#network.portAt(from)?.speedKbps;
-      const share = kbps > 0 ? `${(rate / (10 * kbps)).toFixed(1)} % of ${bits(1000 * kbps)}` : "unknown";
+      const share = mbps > 0 ? `${(rate / (1e4 * mbps)).toFixed(1)} % of ${bits(1e6 * mbps)}` : "unknown";
       return [this.#way(from, to), ...(rate === undefined ? ["unknown", "unknown"] : [bits(rate), share])];
     });
     return { ...link, load };

@@ -21,11 +21,16 @@ export function linkKey({ from, to }) {
 /** Merges the two directions of each link. */
 function merged(links) {
   const all = new Map();
-  for (const { from, to, latencyMillis } of links) {
+  for (const { from, to, latencyMillis, capacityMbps } of links) {
     const [a, b] = point(from) < point(to) ? [from, to] : [to, from];
     const key = linkKey({ from, to });
     const other = all.get(key);
-    all.set(key, { key, a, b, latencyMillis: latencyMillis ?? other?.latencyMillis, directions: (other?.directions ?? 0) + 1 });
+    all.set(key, {
+      key, a, b,
+      latencyMillis: latencyMillis ?? other?.latencyMillis,
+      capacitiesMbps: { ...other?.capacitiesMbps, [from === a ? "fromA" : "fromB"]: capacityMbps },
+      directions: (other?.directions ?? 0) + 1,
+    });
   }
   return [...all.values()];
 }

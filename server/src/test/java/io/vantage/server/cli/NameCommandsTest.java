@@ -59,6 +59,13 @@ class NameCommandsTest {
   }
 
   @Test
+  void shouldSetACapacityOfLessThanOneMegabit() {
+    run("link set 1/2 --capacity 0.3");
+
+    assertThat(run("link list").out()).containsPattern(" 0\\.3 +1\n");
+  }
+
+  @Test
   void shouldNotSuggestASimilarPortForThatOfAnotherSwitch() {
     run("name set port 1/1 s1-eth1");
     run("name set port 2/1 s2-eth1");

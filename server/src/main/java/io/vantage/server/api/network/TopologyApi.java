@@ -88,7 +88,7 @@ public interface TopologyApi {
           Optional<Long> weight,
       @Description("Capacity in Mbit/s, if the ports report a wrong speed.")
           @Bounds(max = Constraints.MAX_BANDWIDTH_MBPS)
-          Optional<Long> capacityMbps) {}
+          Optional<Double> capacityMbps) {}
 
   @Description("Whether the switches bypass a failed link by themselves, in both directions.")
   record ProtectionResponse(

@@ -10,6 +10,7 @@ import io.vantage.server.api.network.TopologyApi.ProtectionResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
+import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -40,8 +41,14 @@ public final class LinkCommands {
             .add("STATE", link -> link.up() ? "up" : "down")
             .add("LATENCY MS", link -> Columns.decimal(link.latencyMillis(), 1))
             .add("LOAD MBIT/S", link -> Math.round(link.loadMbps()))
-            .add("CAPACITY MBIT/S", link -> Columns.decimal(link.capacityMbps(), 0))
+            .add(
+                "CAPACITY MBIT/S",
+                link -> link.capacityMbps().map(LinkCommands::withoutTrailingZeros))
             .add("WEIGHT", LinkResponse::weight));
+  }
+
+  private static String withoutTrailingZeros(double number) {
+    return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
   }
 
   @Command(
@@ -65,7 +72,7 @@ public final class LinkCommands {
               names = "--capacity",
               paramLabel = "MBPS",
               description = "Capacity in Mbit/s, in place of the speed that the ports report.")
-          Optional<Long> capacity) {
+          Optional<Double> capacity) {
     if (weight.isEmpty() && capacity.isEmpty()) {
       throw api.wrongUsage("specify --weight or --capacity");
     }
