@@ -123,7 +123,7 @@ def test_should_follow_bfd_but_not_take_a_full_link_for_dead() -> None:
         port = net["s1"].connectionsTo(net["s2"])[0][0]
 
         port.config(bw=1, max_queue_size=40)  # On the kernel's datapath, the default holds all of the burst.
-        net["h1"].cmd("ping -q -f -l 100 -s 1400 -w 3 10.0.0.2")
+        net["h1"].cmd("ping -q -f -l 100 -S 200000 -s 1400 -w 3 10.0.0.2")  # Its own buffer would hold it back.
         queues = re.findall(
             r"class htb 5:(\d).*\n Sent \d+ bytes (\d+) pkt \(dropped (\d+)", port.cmd(f"tc -s class show dev {port}")
         )
