@@ -21,6 +21,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.text.MatchText;
 import io.vantage.network.FactStore;
+import io.vantage.network.KnownLinks;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.NetworkView;
@@ -121,10 +122,17 @@ class BackupCommandsTest {
     return Files.writeString(directory.resolve("state.yaml"), text);
   }
 
+  /** Leaves out the known links, because the replica stores them at a moment of its own choice. */
   private static DesiredState state(TestApi at) {
-    return ((LocalView) at.network.view())
-        .desired(at.network.view().dataPartitions())
-        .orElseThrow();
+    DesiredState all =
+        ((LocalView) at.network.view()).desired(at.network.view().dataPartitions()).orElseThrow();
+    return new DesiredState(
+        all.switches(),
+        all.meters(),
+        all.groups(),
+        all.flows(),
+        Maps.filterKeys(all.entries(), key -> !key.collection().equals(KnownLinks.COLLECTION)),
+        all.configuration());
   }
 
   @Test
