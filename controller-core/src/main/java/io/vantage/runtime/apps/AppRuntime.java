@@ -105,6 +105,11 @@ public final class AppRuntime implements AutoCloseable {
         || !context.registrations.handlersFor(packet).isEmpty();
   }
 
+  /** Refines {@link #wants}, which does not look at the subscription of a remote app. */
+  boolean wouldTake(PacketIn packet) {
+    return app.orElse(null) instanceof Turn.Taker remote ? remote.wants(packet) : wants(packet);
+  }
+
   /** Records an exception that a remote app has reported. */
   void recordRemoteFailure(String during, String error) {
     failures.increment();
@@ -221,7 +226,7 @@ public final class AppRuntime implements AutoCloseable {
       packets.add(isTaken ? 1 : 0);
       return isTaken;
     }
-    boolean queued = thread.enqueue(new AppThread.Waiting(turn, time.nanoTime().getAsLong()));
+    boolean queued = thread.enqueue(turn);
     if (!queued) {
       passedBy.increment();
     }

@@ -70,8 +70,13 @@ final class AppThread {
   private volatile long threadId;
   private volatile Thread current;
 
-  /** A queued packet, with the time at which it was queued. */
-  record Waiting(Turn turn, long sinceNanos) {}
+  /**
+   * A queued packet.
+   *
+   * @param sinceNanos the time at which it was queued
+   * @param isAwaited see {@link Turn#isAwaited}
+   */
+  record Waiting(Turn turn, long sinceNanos, boolean isAwaited) {}
 
   /**
    * Creates the thread of an app.
@@ -120,10 +125,12 @@ final class AppThread {
   /**
    * Queues a packet for the app.
    *
-   * @return false if the app does not get the packet, because it is late or its queue is full
+   * @return false if the app does not get the packet, because its queue is full, or because it is
+   *     late and would hold up others
    */
-  boolean enqueue(Waiting packet) {
-    if (isLate() || isOldestPacketLate() || !packets.offer(packet)) {
+  boolean enqueue(Turn turn) {
+    Waiting packet = new Waiting(turn, nanoTime.getAsLong(), turn.isAwaited());
+    if ((packet.isAwaited && (isLate() || isOldestPacketLate())) || !packets.offer(packet)) {
       return false;
     }
     scheduleNext();
@@ -174,26 +181,36 @@ final class AppThread {
   /** Returns whether a packet has waited too long, which can happen even if each call is short. */
   private boolean isOldestPacketLate() {
     Waiting head = packets.peek();
-    return head != null && nanoTime.getAsLong() - head.sinceNanos() > LATE_AFTER_NANOS;
+    return head != null && waitedNanos(head) > LATE_AFTER_NANOS;
+  }
+
+  private long waitedNanos(Waiting packet) {
+    return nanoTime.getAsLong() - packet.sinceNanos;
   }
 
   /**
-   * Passes packets on to the next app if this app is too slow. That applies to the packet that is
-   * being handled, and to all packets that have waited too long. This app's result for the packet
-   * that is being handled is then ignored.
+   * Lets packets go on without this app if it is too slow. If that includes the packet that is
+   * being handled, this app's result for it is ignored.
    */
   void releaseLatePackets() {
     Waiting running = currentPacket.get();
-    if (running != null && isLate() && currentPacket.compareAndSet(running, null)) {
+    if (running != null
+        && isLate()
+        && isOverdue(running)
+        && currentPacket.compareAndSet(running, null)) {
       running.turn.skip();
     }
-    while (isLate() || isOldestPacketLate()) {
-      Waiting next = packets.poll();
-      if (next == null) {
-        return;
+    for (Waiting queued : packets) {
+      if (isOverdue(queued) && packets.remove(queued)) {
+        queued.turn.skip();
       }
-      next.turn.skip();
     }
+  }
+
+  private boolean isOverdue(Waiting packet) {
+    return packet.isAwaited
+        ? isLate() || waitedNanos(packet) > LATE_AFTER_NANOS
+        : waitedNanos(packet) > Turn.LAST_APP_DEADLINE.toNanos();
   }
 
   /**

@@ -244,9 +244,7 @@ final class PacketOffer {
     if (isClaimed) {
       record(turn);
     }
-    if (isDecided()
-        && appsAfter(turn.app).findAny().isEmpty()
-        && (isDropped || source != Source.BEFORE_APPS || from.isActive())) {
+    if (isDecided() && appsAfter(turn.app).findAny().isEmpty() && canFinishHere()) {
       finish();
       return;
     }
@@ -258,6 +256,16 @@ final class PacketOffer {
             startAgain();
           }
         });
+  }
+
+  /**
+   * Returns whether this replica can carry out the decision. A former master can do that only for a
+   * remote app, whose packets are sent by whichever replica is the master now.
+   */
+  private boolean canFinishHere() {
+    return isDropped
+        || from.isActive()
+        || (source != Source.BEFORE_APPS && !winner.orElseThrow().app.isolated);
   }
 
   /** Delivers the packet again from the start, to the apps and the master that are current now. */

@@ -2,15 +2,21 @@ package io.vantage.runtime.apps;
 
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * The chance of one app of a user to decide about a packet. What the app wants to send is held back
  * until the other apps have had their turns. Thread-safe.
  */
 public final class Turn {
+  /**
+   * How long a packet waits for a late app if nothing else {@linkplain #isAwaited awaits} it. To
+   * give up earlier would only lose the packet, for example on a busy machine.
+   */
+  public static final Duration LAST_APP_DEADLINE = Duration.ofSeconds(10);
+
   /** The packet as the app sees it. */
   public final PacketIn packet;
 
@@ -22,6 +28,9 @@ public final class Turn {
 
   /** An app that decides later, because it runs in another process. */
   public interface Taker {
+    /** Returns whether the app has subscribed to a packet. */
+    boolean wants(PacketIn packet);
+
     /** Returns true if the app will end the turn, and false if it does not want the packet. */
     boolean take(Turn turn);
   }
@@ -95,13 +104,12 @@ public final class Turn {
   }
 
   /**
-   * Returns whether anything waits for this app.
-   *
-   * @param wantsPacket tests whether a later app with this name would look at the packet
+   * Returns whether the packet would go on without this app, in the switch or to a later app. Call
+   * it when the turn begins.
    */
-  public boolean isAwaited(Predicate<String> wantsPacket) {
+  public boolean isAwaited() {
     return offer.continuesAnyway()
-        || offer.appsAfter(app).anyMatch(later -> wantsPacket.test(later.name));
+        || offer.appsAfter(app).anyMatch(later -> later.wouldTake(packet));
   }
 
   /** Must be called only after the end. */

@@ -24,8 +24,10 @@ import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.RecordingChannel;
 import io.vantage.runtime.apps.Apps.Isolation;
+import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.lang.ref.WeakReference;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -209,6 +211,72 @@ class IsolationTest {
     await().until(() -> statistics("sleepy").packets() == 2);
     await().until(() -> last.size() == 22);
     assertThat(last).as("the first packet only once").doesNotHaveDuplicates();
+  }
+
+  /** Replaces all apps by one that forwards each packet, but only after {@link #release}. */
+  private void installStalledForwarder() {
+    dispatcher.apps().stop("last");
+    CountDownLatch stalled = new CountDownLatch(1);
+    install(
+        app(
+            "stalled",
+            context ->
+                context.onPacketIn(
+                    (packet, from) -> {
+                      stalled.countDown();
+                      block();
+                      from.packetOut(packet, 2);
+                      return true;
+                    })));
+    packet(1);
+    hold(stalled);
+  }
+
+  private List<Integer> forwarded() {
+    return channel.sent().stream()
+        .filter(PacketOut.class::isInstance)
+        .map(message -> (int) ((PacketOut) message).data()[11])
+        .toList();
+  }
+
+  /** The first calls of an app are late on a busy machine, because Java has to load classes. */
+  @Test
+  void shouldWaitForALateAppIfItsPacketsWouldOtherwiseBeLost() {
+    installStalledForwarder();
+    packet(2);
+    nanos.addAndGet(LATE);
+    dispatcher.apps().releaseLatePackets();
+    packet(3);
+
+    release.countDown();
+
+    assertThat(statistics("stalled").passedBy()).isZero();
+    await().untilAsserted(() -> assertThat(forwarded()).containsExactly(1, 2, 3));
+  }
+
+  @Test
+  void shouldGiveUpPacketsThatHaveWaitedTenSecondsForTheirOnlyApp() {
+    installStalledForwarder();
+    packet(2);
+    nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+    packet(3);
+    nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+    await().until(() -> statistics("stalled").passedBy() == 2);
+
+    release.countDown();
+
+    await().untilAsserted(() -> assertThat(forwarded()).containsExactly(3));
+  }
+
+  @Test
+  void shouldOfferAPacketAgainIfTheMastershipEndsDuringItsCall() {
+    installStalledForwarder();
+    dispatcher.unmastered(channel.channel());
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
+
+    release.countDown();
+
+    await().untilAsserted(() -> assertThat(forwarded()).containsExactly(1));
   }
 
   @Test

@@ -33,12 +33,6 @@ final class RemoteApp implements InternalApp, Turn.Taker {
   /** The minimum size that a packet counts as, so that at most 1,024 packets wait. */
   private static final int MIN_PACKET_COST = 4 << 10;
 
-  /**
-   * The time that an app gets at least if no other app would get its packet. To give up earlier
-   * would only lose the packet, for example on a busy machine.
-   */
-  private static final int LAST_APP_DEADLINE_MILLIS = 10_000;
-
   private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
@@ -120,7 +114,8 @@ final class RemoteApp implements InternalApp, Turn.Taker {
     unanswered.forEach(each -> each.cancel(false));
   }
 
-  boolean wants(PacketIn packet) {
+  @Override
+  public boolean wants(PacketIn packet) {
     PacketKind kind = PacketKind.of(packet);
     return kind != PacketKind.COPY
         && kind != PacketKind.UNCHECKED
@@ -139,11 +134,9 @@ final class RemoteApp implements InternalApp, Turn.Taker {
     } else if (!capacity.tryAcquire(cost(packet))) {
       skip(turn);
     } else {
-      int deadlineMillis =
-          turn.isAwaited(app -> remoteApps.mayWant(app, packet))
-              ? lease.subscription().deadlineMillis()
-              : Math.max(lease.subscription().deadlineMillis(), LAST_APP_DEADLINE_MILLIS);
-      offer(turn, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(deadlineMillis));
+      long ownNanos = TimeUnit.MILLISECONDS.toNanos(lease.subscription().deadlineMillis());
+      long leastNanos = turn.isAwaited() ? 0 : Turn.LAST_APP_DEADLINE.toNanos();
+      offer(turn, System.nanoTime() + Math.max(ownNanos, leastNanos));
       // Learn the sender here, because no built-in app sees the packet if this app claims it.
       learnSender(packet);
     }

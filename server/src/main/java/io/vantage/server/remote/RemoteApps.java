@@ -6,7 +6,6 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
-import io.vantage.model.packet.PacketIn;
 import io.vantage.network.Masters;
 import io.vantage.network.Network;
 import io.vantage.northbound.AppRequest;
@@ -427,12 +426,6 @@ public final class RemoteApps implements AutoCloseable {
     if (System.nanoTime() - lastMajorityNanos > ISOLATION_TIMEOUT.toNanos()) {
       subscribers.values().forEach(each -> each.outlet.leave(ISOLATED));
     }
-  }
-
-  /** Returns false if an app is a remote one that has not subscribed to a packet. */
-  boolean mayWant(String app, PacketIn packet) {
-    RemoteApp remote = running.get(app);
-    return remote == null || remote.wants(packet);
   }
 
   /** Counts a command of an app that has not reached its switch. */
