@@ -76,7 +76,11 @@ final class AppThread {
    * @param sinceNanos the time at which it was queued
    * @param isAwaited see {@link Turn#isAwaited}
    */
-  record Waiting(Turn turn, long sinceNanos, boolean isAwaited) {}
+  record Waiting(Turn turn, long sinceNanos, boolean isAwaited) {
+    long timeoutNanos() {
+      return isAwaited ? LATE_AFTER_NANOS : Turn.LAST_APP_DEADLINE.toNanos();
+    }
+  }
 
   /**
    * Creates the thread of an app.
@@ -194,9 +198,9 @@ final class AppThread {
    */
   void releaseLatePackets() {
     Waiting running = currentPacket.get();
+    // The time in the queue does not count here. Otherwise, an overloaded app would finish nothing.
     if (running != null
-        && isLate()
-        && isOverdue(running)
+        && currentNanos() > running.timeoutNanos()
         && currentPacket.compareAndSet(running, null)) {
       running.turn.skip();
     }
@@ -208,9 +212,7 @@ final class AppThread {
   }
 
   private boolean isOverdue(Waiting packet) {
-    return packet.isAwaited
-        ? isLate() || waitedNanos(packet) > LATE_AFTER_NANOS
-        : waitedNanos(packet) > Turn.LAST_APP_DEADLINE.toNanos();
+    return waitedNanos(packet) > packet.timeoutNanos() || (packet.isAwaited && isLate());
   }
 
   /**

@@ -258,14 +258,18 @@ final class PacketOffer {
         });
   }
 
-  /**
-   * Returns whether this replica can carry out the decision. A former master can do that only for a
-   * remote app, whose packets are sent by whichever replica is the master now.
-   */
+  /** Returns whether this replica can carry out the decision, which has been made. */
   private boolean canFinishHere() {
     return isDropped
-        || from.isActive()
-        || (source != Source.BEFORE_APPS && !winner.orElseThrow().app.isolated);
+        || (source == Source.BEFORE_APPS ? from.isActive() : canSendFor(winner.orElseThrow().app));
+  }
+
+  /**
+   * Returns whether an app's outputs can reach the switch. On a former master, only those of a
+   * remote app can, because they are sent by whichever replica is the master now.
+   */
+  boolean canSendFor(AppRuntime app) {
+    return from.isActive() || !app.isolated;
   }
 
   /** Delivers the packet again from the start, to the apps and the master that are current now. */

@@ -74,7 +74,8 @@ public final class Turn {
    */
   public void end(boolean isClaimed) {
     if (close(State.ENDED)) {
-      if (!isClaimed) {
+      // If the copies cannot be sent from here, the next master offers the packet again.
+      if (!isClaimed && offer.canSendFor(app)) {
         send();
       }
       offer.answered(app);

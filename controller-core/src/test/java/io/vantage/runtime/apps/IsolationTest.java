@@ -20,6 +20,7 @@ import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
 import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.PacketHandler;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.RecordingChannel;
@@ -46,6 +47,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an app does wrong is felt by nobody else. */
 class IsolationTest {
@@ -213,8 +216,12 @@ class IsolationTest {
     assertThat(last).as("the first packet only once").doesNotHaveDuplicates();
   }
 
-  /** Replaces all apps by one that forwards each packet, but only after {@link #release}. */
   private void installStalledForwarder() {
+    installStalled((packet, from) -> from.packetOut(packet, 2));
+  }
+
+  /** Replaces all apps by one that has got packet 1, and handles it after {@link #release}. */
+  private void installStalled(PacketHandler handler) {
     dispatcher.apps().stop("last");
     CountDownLatch stalled = new CountDownLatch(1);
     install(
@@ -225,8 +232,7 @@ class IsolationTest {
                     (packet, from) -> {
                       stalled.countDown();
                       block();
-                      from.packetOut(packet, 2);
-                      return true;
+                      return handler.handle(packet, from);
                     })));
     packet(1);
     hold(stalled);
@@ -268,15 +274,41 @@ class IsolationTest {
     await().untilAsserted(() -> assertThat(forwarded()).containsExactly(3));
   }
 
+  /** An overloaded app only gets packets whose time is nearly over. */
   @Test
-  void shouldOfferAPacketAgainIfTheMastershipEndsDuringItsCall() {
-    installStalledForwarder();
+  void shouldLetTheOnlyAppFinishAPacketThatHasWaitedLong() {
+    installStalled(
+        (packet, from) -> {
+          nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+          dispatcher.apps().releaseLatePackets();
+          return from.packetOut(packet, 2);
+        });
+    packet(2);
+
+    release.countDown();
+
+    await().until(() -> statistics("stalled").late() == 2);
+    assertThat(statistics("stalled").passedBy()).isZero();
+    await().untilAsserted(() -> assertThat(forwarded()).containsExactly(1, 2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldSendAPacketOnceIfTheMastershipEndsDuringItsCall(boolean isClaimed) {
+    installStalled(
+        (packet, from) -> {
+          from.flood(packet);
+          return isClaimed;
+        });
     dispatcher.unmastered(channel.channel());
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
     release.countDown();
 
-    await().untilAsserted(() -> assertThat(forwarded()).containsExactly(1));
+    await().until(() -> forwarded().contains(1));
+    packet(2);
+    await().until(() -> forwarded().contains(2));
+    assertThat(forwarded()).containsExactly(1, 2);
   }
 
   @Test

@@ -60,8 +60,8 @@ public final class Subscriber {
   private final AtomicLong missed = new AtomicLong();
 
   /**
-   * Whether a packet has timed out since the last answer. The app then gets only one packet at a
-   * time.
+   * Whether a packet has timed out, and the app has not caught up since. The app then gets only one
+   * packet at a time, because further ones would be late too.
    */
   private volatile boolean stalled;
 
@@ -93,8 +93,10 @@ public final class Subscriber {
 
   /** Applies the app's verdict for a packet, unless the packet has already timed out. */
   public void answer(long id, Verdict verdict) {
-    stalled = false;
     Pending answered = pending.remove(id);
+    if (answered != null || id == lastId.get()) {
+      stalled = false;
+    }
     if (answered != null) {
       answered.verdict.complete(verdict);
     }
