@@ -19,6 +19,7 @@ CHECKED_BY_A_LIVE_TEST = {
     "apps/learning-switch": "test_topologies_live.py",
     "apps/proxy-arp": "test_addresses_live.py",
     "apps/router": "test_router_live.py",
+    "concepts/seer": "DemoTest",
     "guides/java-apps": "test_java_apps_live.py",
     "guides/link-failures": "test_protection_live.py",
     "guides/policies": "test_policies_live.py",
@@ -27,7 +28,9 @@ CHECKED_BY_A_LIVE_TEST = {
     "guides/running-apps": "test_supervisor_live.py",
     "guides/ryu-apps": "test_ryu_live.py",
     "guides/traffic-engineering": "test_traffic_live.py",
+    "operations/backup": "ClusterCommandsTest",
     "operations/monitoring": "test_monitoring_live.py",
+    "operations/upgrade": "UpgradeTest",
 }
 """Slow pages that run only with --release, because CI runs the named test of the same feature."""
 

@@ -25,7 +25,7 @@ def test_should_keep_a_tested_app_from_a_real_controller():
         App("early").map("visits")["h1"] = 1
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_should_combine_each_pair_of_examples_in_both_orders():
     with Network("linear,3", built_in=["forwarding"]) as net:
         for pair in itertools.permutations(APPS, 2):

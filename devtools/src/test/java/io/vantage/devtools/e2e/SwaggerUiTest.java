@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A user tries out the REST API in Swagger UI, with Chromium. */
 @Tag("browser")
+@Tag("release")
 class SwaggerUiTest {
   private static final String GROUP = ".opblock-tag[data-tag=configuration]";
 

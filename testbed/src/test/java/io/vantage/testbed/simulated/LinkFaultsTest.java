@@ -313,6 +313,7 @@ class LinkFaultsTest {
   }
 
   @Test
+  @Tag("release")
   void shouldShowWhatTheSwitchesHaveTwoSecondsAfterTwoHundredPortsHaveFlappedForAMinute() {
     start(10, 20, 1);
     for (long end = simulation.now() + 60_000_000_000L; simulation.now() < end; pause(1, 20)) {
