@@ -105,7 +105,9 @@ public final class AppRuntime implements AutoCloseable {
         || !context.registrations.handlersFor(packet).isEmpty();
   }
 
-  /** Refines {@link #wants}, which does not look at the subscription of a remote app. */
+  /**
+   * Returns whether the app has a handler for a packet, or has subscribed to it if it is remote.
+   */
   boolean wouldTake(PacketIn packet) {
     return app.orElse(null) instanceof Turn.Taker remote ? remote.wants(packet) : wants(packet);
   }

@@ -258,7 +258,7 @@ final class PacketOffer {
         });
   }
 
-  /** Returns whether this replica can carry out the decision, which has been made. */
+  /** Returns whether this replica can still drop or forward the packet as the apps have decided. */
   private boolean canFinishHere() {
     return isDropped
         || (source == Source.BEFORE_APPS ? from.isActive() : canSendFor(winner.orElseThrow().app));
@@ -269,7 +269,7 @@ final class PacketOffer {
    * remote app can, because they are sent by whichever replica is the master now.
    */
   boolean canSendFor(AppRuntime app) {
-    return from.isActive() || !app.isolated;
+    return from.isActive() || app.isolation == Apps.Isolation.OTHER_PROCESS;
   }
 
   /** Delivers the packet again from the start, to the apps and the master that are current now. */

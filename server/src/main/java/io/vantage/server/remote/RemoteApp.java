@@ -1,5 +1,6 @@
 package io.vantage.server.remote;
 
+import com.google.common.collect.Comparators;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -134,9 +134,9 @@ final class RemoteApp implements InternalApp, Turn.Taker {
     } else if (!capacity.tryAcquire(cost(packet))) {
       skip(turn);
     } else {
-      long ownNanos = TimeUnit.MILLISECONDS.toNanos(lease.subscription().deadlineMillis());
-      long leastNanos = turn.isAwaited() ? 0 : Turn.LAST_APP_DEADLINE.toNanos();
-      offer(turn, System.nanoTime() + Math.max(ownNanos, leastNanos));
+      Duration own = Duration.ofMillis(lease.subscription().deadlineMillis());
+      Duration deadline = turn.isAwaited() ? own : Comparators.max(own, Turn.LAST_APP_DEADLINE);
+      offer(turn, System.nanoTime() + deadline.toNanos());
       // Learn the sender here, because no built-in app sees the packet if this app claims it.
       learnSender(packet);
     }
