@@ -53,7 +53,7 @@ class App(Client, Handlers):
         order: `"early"` gets packets before the built-in apps. `"late"` gets them after apps like `dhcp`, but
             before `forwarding`.
         deadline: seconds after which a packet goes on to the next app if this one has not answered. If there is no next
-            app, this one gets at least ten seconds.
+            app, a handler without a match gets at least ten seconds.
         keep_flows: keeps the app's rules, groups, meters and intents when it starts and stops. By default, they are
             removed when it stops. At its start, it removes those of an earlier run that it has not added again.
         standby: waits until no other copy with this name runs, and then takes over with all its stored rules.

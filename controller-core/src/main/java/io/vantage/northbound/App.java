@@ -13,12 +13,12 @@ import io.vantage.annotation.PublicApi;
  *
  * <p>An installed app (one that is loaded from a jar, and not built in) has its own thread, on
  * which all its code is called, one call at a time. A call that takes longer than 100 ms is
- * <em>late</em>, and packets skip the app until it returns. A packet that would otherwise be lost,
- * because no later app wants it, waits for up to ten seconds instead. A call may block on a future
- * that the context has returned, as in {@code map.put(key, value).join()}. It must not block on a
- * dependent stage such as {@code thenApply} or {@code allOf}, because that stage needs the same
- * thread. For a stage of {@code thenApply} and its relatives, that throws an exception. Built-in
- * apps get their packets on the event loops of the switches instead.
+ * <em>late</em>, and packets skip the app until it returns. A packet waits for up to ten seconds
+ * instead, if no later app wants it and no handler has requested it with a match. A call may block
+ * on a future that the context has returned, as in {@code map.put(key, value).join()}. It must not
+ * block on a dependent stage such as {@code thenApply} or {@code allOf}, because that stage needs
+ * the same thread. For a stage of {@code thenApply} and its relatives, that throws an exception.
+ * Built-in apps get their packets on the event loops of the switches instead.
  */
 @PublicApi
 public interface App {
