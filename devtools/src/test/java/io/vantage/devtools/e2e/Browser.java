@@ -90,6 +90,16 @@ final class Browser implements AutoCloseable {
     command("Page.navigate", Map.of("url", url));
   }
 
+  /** Goes to an address, and runs a script in the new page before the page's own scripts. */
+  void open(String url, String script) {
+    JsonNode added = command("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
+    open(url);
+    evaluate("true"); // waits for the new page
+    command(
+        "Page.removeScriptToEvaluateOnNewDocument",
+        Map.of("identifier", added.path("identifier").asText()));
+  }
+
   /** The value of an expression in the page; promises are waited for. */
   JsonNode evaluate(String expression) {
     JsonNode result =

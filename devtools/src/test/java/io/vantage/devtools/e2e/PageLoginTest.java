@@ -48,12 +48,29 @@ class PageLoginTest {
       browser.type("wrong" + Keys.ENTER);
       awaitProblem(browser, "the token is unknown");
       browser.evaluate("document.getElementById('login-token').value = ''");
-      browser.type(ClientCredentials.token(url, TIMEOUT).orElseThrow() + Keys.ENTER);
+      String token = ClientCredentials.token(url, TIMEOUT).orElseThrow();
+      browser.type(token + Keys.ENTER);
 
       browser.await("the network", TIMEOUT, NETWORK_IS_SHOWN);
+      assertThatAFailoverToASlowReplicaKeepsTheLogin(browser, url + "/#token=" + token);
       assertThat(browser.exceptions()).isEmpty();
       assertThat(browser.requests()).allMatch(request -> request.startsWith("http://127.0.0."));
     }
+  }
+
+  private static void assertThatAFailoverToASlowReplicaKeepsTheLogin(Browser browser, String url) {
+    browser.open("about:blank");
+    browser.open(
+        url,
+        """
+        localStorage.clear();
+        (real => window.fetch = async () => {
+          window.fetch = real;
+          throw new DOMException("the first request timed out", "TimeoutError");
+        })(fetch)
+        """);
+
+    browser.await("the network after a failover", TIMEOUT, NETWORK_IS_SHOWN);
   }
 
   private static void awaitProblem(Browser browser, String text) {

@@ -557,6 +557,34 @@ class PageTest {
     }
   }
 
+  /** The first reads overlap and time out together. Later ones take three seconds. */
+  @Test
+  void shouldStayWithASlowReplicaButLeaveOneThatHangs() {
+    browser.open("about:blank");
+    browser.open(
+        ApiClient.webUiOf(cluster.replicas().get(0).url()),
+        """
+        window.delayMillis = 60000;
+        (real => window.fetch = async (url, options) => {
+          if (!url.endsWith("/cluster")) return real(url, options);
+          await new Promise(resolve => {
+            options.signal.onabort = resolve;
+            setTimeout(resolve, delayMillis);
+          });
+          if (!window.hangs) delayMillis = 3000;
+          options.signal.throwIfAborted();
+          return real(url, {...options, signal: null});
+        })(fetch)
+        """);
+
+    awaitPageOf(0);
+    assertThat(browser.evaluate("document.getElementById('history').textContent").asText())
+        .doesNotContain("Looking for another replica");
+
+    browser.evaluate("hangs = true, delayMillis = 60000");
+    awaitText("history", "r1 did not answer. This is now the page of r[23]");
+  }
+
   @Test
   void shouldSayHowOldTheViewIsWhileItsReplicaHasNoLeader() {
     String isShown = "document.getElementById('age').checkVisibility()";

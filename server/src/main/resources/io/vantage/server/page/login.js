@@ -18,6 +18,11 @@ async function adopt(other) {
   setToken(other);
 }
 
+/** Returns whether a request failed only because the replica cannot check a token yet, or is slow. */
+function isBusy(failure) {
+  return failure.status === 503 || failure.name === "TimeoutError";
+}
+
 async function submit(event) {
   event.preventDefault();
   const typed = byId("login-token").value.trim();
@@ -45,7 +50,7 @@ export async function logIn(address) {
   byId("login-form").addEventListener("submit", submit);
   byId("login").addEventListener("cancel", event => event.preventDefault());
   byId("log-out").addEventListener("click", logOut);
-  if (given) await adopt(given).catch(failure => failure.status === 503 && setToken(given)); // the replica cannot check the token yet
+  if (given) await adopt(given).catch(failure => isBusy(failure) && setToken(given));
   const failure = link && (await open(link).catch(caught => caught));
   const session = token() && (await read("session").catch(caught => (caught.status === 401 ? null : {})));
   if (!session) {

@@ -184,8 +184,9 @@ async function showOutlines() {
 }
 
 function onLost() {
-  fill(byId("self"), ["lost", network.self], () => `${network.self} does not answer`);
-  announce(`${network.self} does not answer. Looking for another replica`, true);
+  const name = network.self || location.host;
+  fill(byId("self"), ["lost", name], () => `${name} does not answer`);
+  announce(`${name} does not answer. Looking for another replica`, true);
   findAnother(network, url => {
     address.set("left", network.self);
     location.replace(`${url}/#${address}&token=${encodeURIComponent(token())}`);

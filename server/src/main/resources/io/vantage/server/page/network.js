@@ -9,6 +9,8 @@ const STRUCTURE = ["switch-changed", "port-changed", "link-changed", "host-chang
 const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
 /** The topology is also read periodically, because some changes cause no event, such as host names and forgotten links. */
 const STRUCTURE_MILLIS = 10000;
+/** A slow replica is not a lost one. This includes the wait for one of the browser's six connections to the replica. */
+const CLUSTER_DEADLINE_MILLIS = 5000;
 const LOST_AFTER_FAILURES = 2;
 /** The status of a replica that has not reported yet. Null means that its reachability is unknown. */
 const NO_REPORT = { reachable: null, ready: false, reasons: ["no report yet"] };
@@ -70,7 +72,7 @@ export class Network extends EventTarget {
   #due = null;
 
   start() {
-    this.#poll(1000, () => this.#readCluster());
+    this.#poll(1000, () => this.#checkReplica());
     this.#poll(1500, () => this.#readReplicas());
     this.#poll(2000, () => this.#readAlarms());
     this.#poll(STRUCTURE_MILLIS, () => this.#readStructure());
@@ -115,16 +117,24 @@ export class Network extends EventTarget {
   }
 
   async #readCluster() {
+    const cluster = await read("cluster", CLUSTER_DEADLINE_MILLIS);
+    this.self = cluster.replica;
+    this.ready = cluster.ready;
+    this.wanUrl = cluster.wanUrl;
+    this.partitions = cluster.partitions;
+    this.#membership = cluster.replicas;
+    this.#mergeReplicaReports();
+    this.#onResponse();
+    this.#dispatch("cluster");
+  }
+
+  /**
+   * Reads the cluster, and reports the replica as lost if that fails twice in a row. Other reads do not count, because
+   * they overlap with this one, and one slow moment would make all of them fail.
+   */
+  async #checkReplica() {
     try {
-      const cluster = await read("cluster", 2500);
-      this.self = cluster.replica;
-      this.ready = cluster.ready;
-      this.wanUrl = cluster.wanUrl;
-      this.partitions = cluster.partitions;
-      this.#membership = cluster.replicas;
-      this.#mergeReplicaReports();
-      this.#onResponse();
-      this.#dispatch("cluster");
+      await this.#readCluster();
     } catch (failure) {
       if (failure instanceof ApiError) {
         this.#onResponse();
