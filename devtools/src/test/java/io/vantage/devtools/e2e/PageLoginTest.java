@@ -64,13 +64,15 @@ class PageLoginTest {
         url,
         """
         localStorage.clear();
-        (real => window.fetch = async () => {
-          window.fetch = real;
-          throw new DOMException("the first request timed out", "TimeoutError");
+        let timeouts = 2;
+        (real => window.fetch = async (url, options) => {
+          if (timeouts-- > 0) throw new DOMException("timed out", "TimeoutError");
+          return real(url, options);
         })(fetch)
         """);
 
     browser.await("the network after a failover", TIMEOUT, NETWORK_IS_SHOWN);
+    browser.await("the role", TIMEOUT, "document.body.dataset.role === 'administrator'");
   }
 
   private static void awaitProblem(Browser browser, String text) {

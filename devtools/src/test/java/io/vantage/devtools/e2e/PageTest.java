@@ -585,6 +585,26 @@ class PageTest {
     awaitText("history", "r1 did not answer. This is now the page of r[23]");
   }
 
+  /** The page of the other replica never arrives, as if that replica hung after the probe. */
+  @Test
+  void shouldRepeatAFailoverThatHangsUntilItsOwnReplicaIsBack() {
+    openPage(0, "");
+    browser.evaluate(
+        """
+        window.navigations = 0;
+        window.stop = () => window.isCancelled = true;
+        window.fake = Object.assign(new EventTarget(), {lost: true, replicas: [{id: "r2", url: "%s"}]});
+        import(new URL("failover.js", document.querySelector("script[type=module]").src))
+            .then(({findAnother}) => void findAnother(fake, () => navigations++, () => {}))
+        """
+            .formatted(cluster.replicas().get(1).url()));
+    browser.await("a second attempt", TIMEOUT, "navigations >= 2");
+
+    browser.evaluate("fake.lost = false, fake.dispatchEvent(new Event('found'))");
+
+    assertThat(browser.evaluate("window.isCancelled").asBoolean()).isTrue();
+  }
+
   @Test
   void shouldSayHowOldTheViewIsWhileItsReplicaHasNoLeader() {
     String isShown = "document.getElementById('age').checkVisibility()";

@@ -2,6 +2,8 @@
 
 const PROBE_MILLIS = 1500;
 const MAX_BACKOFF_MILLIS = 5000;
+/** If the page of the other replica has not arrived after this time, that replica has stopped too. */
+const NAVIGATION_MILLIS = 10000;
 
 /** Returns the URL if a replica answers there. Does not read the response, which CORS would forbid. */
 async function probe(url) {
@@ -17,8 +19,12 @@ function pause(millis) {
   return new Promise(resolve => setTimeout(resolve, millis));
 }
 
+function cancelNavigation() {
+  window.stop();
+}
+
 /**
- * Looks for another replica until one responds, or until the current replica responds again.
+ * Looks for another replica until its page replaces this one, or until the current replica responds again.
  *
  * @param goTo receives the URL of the replica found
  * @param onNoneFound called after each round in which none answered
@@ -28,11 +34,13 @@ export async function findAnother(network, goTo, onNoneFound) {
   const ready = others.filter(replica => replica.ready).map(replica => replica.url);
   for (let wait = 500; network.lost; wait = Math.min(2 * wait, MAX_BACKOFF_MILLIS)) {
     const found = (await first(ready)) ?? (await first(others.map(replica => replica.url)));
-    if (found && network.lost) {
+    if (!network.lost) return;
+    if (found) {
+      network.addEventListener("found", cancelNavigation, { once: true });
       goTo(found);
-      return;
+    } else {
+      onNoneFound(others.length);
     }
-    onNoneFound(others.length);
-    await pause(wait);
+    await pause(found ? NAVIGATION_MILLIS : wait);
   }
 }

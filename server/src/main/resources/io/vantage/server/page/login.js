@@ -40,6 +40,19 @@ async function logOut() {
   location.reload();
 }
 
+/** Shows who is logged in, and returns false if the token is not valid. If the replica cannot tell yet, asks again later. */
+async function showSession() {
+  try {
+    const { name, role } = await read("session");
+    byId("log-out").title = `${name}, ${role}`;
+    document.body.dataset.role = role;
+  } catch (failure) {
+    if (failure.status === 401) return false;
+    setTimeout(showSession, 2000);
+  }
+  return true;
+}
+
 /** Removes a login link or a token from the URL and uses it. Returns whether the user is logged in. */
 export async function logIn(address) {
   const [link, given] = [address.get("login"), address.get("token")];
@@ -52,13 +65,10 @@ export async function logIn(address) {
   byId("log-out").addEventListener("click", logOut);
   if (given) await adopt(given).catch(failure => isBusy(failure) && setToken(given));
   const failure = link && (await open(link).catch(caught => caught));
-  const session = token() && (await read("session").catch(caught => (caught.status === 401 ? null : {})));
-  if (!session) {
+  if (!token() || !(await showSession())) {
     ask(failure ? (failure.status === 401 ? "this link has been used, or has expired" : failure.message) : "");
     return false;
   }
-  byId("log-out").title = session.name ? `${session.name}, ${session.role}` : "";
-  document.body.dataset.role = session.role ?? "";
   addEventListener("unauthorized", () => byId("login").open || ask("the login has ended"));
   return true;
 }
