@@ -9,7 +9,7 @@ const STRUCTURE = ["switch-changed", "port-changed", "link-changed", "host-chang
 const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
 /** The topology is also read periodically, because some changes cause no event, such as host names and forgotten links. */
 const STRUCTURE_MILLIS = 10000;
-/** A slow replica is not a lost one. This includes the wait for one of the browser's six connections to the replica. */
+/** This is long, because a read may first have to wait for one of the browser's six connections to the replica. */
 const CLUSTER_DEADLINE_MILLIS = 5000;
 const LOST_AFTER_FAILURES = 2;
 /** The status of a replica that has not reported yet. Null means that its reachability is unknown. */
