@@ -89,12 +89,20 @@ class CommandLineTest {
 
   @Test
   void shouldShowTheLastExceptionOfAnAppWithItsPlace(@TempDir Path directory) throws IOException {
+    // The app fails only later, because 'app install' warns of a failure that comes in time.
+    Path trigger = directory.resolve("fail");
     String start =
-        "context.every(java.time.Duration.ofMillis(1),"
-            + " () -> { throw new IllegalStateException(\"no luck\"); });";
+        """
+        context.every(java.time.Duration.ofMillis(1), () -> {
+          if (new java.io.File("%s").exists()) { throw new IllegalStateException("no luck"); }
+        });
+        """
+            .formatted(trigger);
     Path jar = Files.write(directory.resolve("mine.jar"), AppJars.app("mine", "1.0", start));
     assertThat(run("app", "install", "no.jar").err()).contains("cannot read no.jar: no such file");
     assertThat(run("app", "install", jar.toString()).err()).isEmpty();
+
+    Files.createFile(trigger);
 
     await()
         .untilAsserted(
