@@ -61,6 +61,7 @@ class NeighboursTest(LiveTest):
                     time.sleep(0.02)
             await_broadcasts(self.net, frames, [{"h1", "h2", "h3"}])
             self.assertEqual({count for number in sent for count in frames.hosts(number).values()}, {1})
+            self.assertEqual([number for number in sent if frames.hosts(number)["h1"]], [])
 
     def test_should_admit_a_leased_address(self) -> None:
         host = self.net["h1"]

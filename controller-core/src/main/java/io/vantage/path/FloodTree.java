@@ -143,14 +143,24 @@ public final class FloodTree {
         : new SpanningTree(now, shared, SpanningTree.InUse.NOTHING);
   }
 
-  /** Returns whether the tree was changing at any moment since the given time. */
-  public boolean hasChangedSince(long nanos) {
+  private boolean hasChangedSince(long nanos) {
     return state().stableNanos - nanos > 0;
   }
 
   /** Returns whether some ports of the tree are waiting for the forward delay. */
   public boolean isChanging() {
     return hasChangedSince(nanoTime.getAsLong());
+  }
+
+  /**
+   * Returns whether a flooded frame that has waited at a port must be dropped. That is so if the
+   * port has a link and the tree has changed meanwhile, because the switches beyond it may have got
+   * the frame along the old tree.
+   *
+   * @param sinceNanos the time at which the frame began to wait
+   */
+  public boolean isStale(ConnectPoint port, long sinceNanos) {
+    return hasChangedSince(sinceNanos) && (!paths.isEdge(port) || current().ports.contains(port));
   }
 
   /**

@@ -11,7 +11,9 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.Port;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
@@ -44,6 +46,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,8 +60,9 @@ import java.util.function.Supplier;
  * order. A test must not wait for a future in any other way. An app outside the package {@code
  * io.vantage} runs like an installed one, so it may wait for the futures of its context.
  *
- * <p>Packets take no time. More than {@link #MAX_HOPS} hops of all together at one moment are a
- * storm, which ends the test. So does what the switches cannot simulate.
+ * <p>Packets take no time, unless a test {@linkplain #delayLinks delays} them. More than {@link
+ * #MAX_HOPS} hops of all together at one moment are a storm, which ends the test. So does what the
+ * switches cannot simulate.
  */
 public final class Fabric implements AutoCloseable {
   /** Where {@link #linear} and {@link #ring} have hosts. */
@@ -106,7 +110,12 @@ public final class Fabric implements AutoCloseable {
   private final Map<DatapathId, UnmanagedSwitch> unmanagedSwitches = new HashMap<>();
   private final Map<ConnectPoint, ConnectPoint> wires = new HashMap<>();
   private final Map<ConnectPoint, FakeHost> hosts = new HashMap<>();
+
+  /** The MAC addresses of the ports that have changed theirs. */
+  private final Map<ConnectPoint, MacAddress> addresses = new HashMap<>();
+
   private Optional<Throwable> failure = Optional.empty();
+  private Duration linkDelay = Duration.ZERO;
   private long hops;
   private long hopsBefore;
   private long movingSinceNanos;
@@ -267,7 +276,7 @@ public final class Fabric implements AutoCloseable {
   /** Brings a port up again after {@link #unplug}. */
   public void plugIn(ConnectPoint port) {
     setCarrier(port, true);
-    network.apply(TestNetwork.updatePort(TestNetwork.port(port.dpid(), port.port(), true)));
+    report(port, /* up= */ true);
   }
 
   /** Adds a switch of OpenFlow 1.3 of which the leader is master. */
@@ -342,6 +351,11 @@ public final class Fabric implements AutoCloseable {
     }
   }
 
+  /** Makes every frame take this long on each wire between switches. */
+  public void delayLinks(Duration delay) {
+    linkDelay = delay;
+  }
+
   /** Connects two ports without a word to the controller. */
   public void wire(ConnectPoint a, ConnectPoint b) {
     wires.put(a, b);
@@ -373,7 +387,34 @@ public final class Fabric implements AutoCloseable {
   /** Has one port go down, and nothing pass there any more. */
   public void unplug(ConnectPoint port) {
     unwire(port);
-    network.apply(TestNetwork.updatePort(TestNetwork.port(port.dpid(), port.port(), false)));
+    report(port, /* up= */ false);
+  }
+
+  private void report(ConnectPoint port, boolean up) {
+    Port first = TestNetwork.port(port.dpid(), port.port(), up);
+    MacAddress mac = addresses.getOrDefault(port, first.mac());
+    network.apply(
+        TestNetwork.updatePort(
+            new Port(port.dpid(), port.port(), first.name(), mac, up, first.speedKbps())));
+  }
+
+  /** Has discovery lose the links at a port until {@link #connect}. They still pass frames. */
+  public void loseLinksAt(ConnectPoint port) {
+    network.view().topology().links().stream()
+        .filter(link -> link.from().equals(port) || link.to().equals(port))
+        .forEach(link -> network.apply(new NetworkCommand.RemoveLink(link)));
+  }
+
+  /**
+   * Gives a port another MAC address. As on a real switch, it then counts as a new port, which has
+   * {@linkplain #loseLinksAt lost its links} and is undecided until {@link #settle}.
+   */
+  public void changeAddress(ConnectPoint port) {
+    unsettle(port);
+    loseLinksAt(port);
+    Port old = network.view().topology().ports().get(port);
+    addresses.put(port, new MacAddress(old.mac().value() + (1L << 24)));
+    report(port, old.up());
   }
 
   public FakeHost addHost(int number, ConnectPoint place) {
@@ -462,7 +503,12 @@ public final class Fabric implements AutoCloseable {
 
   /** Keeps all further changes of rules from reaching a switch. */
   public void stall(long dpid) {
-    programming.stalled.add(new DatapathId(dpid));
+    programming.stall(new DatapathId(dpid));
+  }
+
+  /** Gives a stalled switch the changes that it has missed. */
+  public void resume(long dpid) {
+    execute(() -> programming.resume(new DatapathId(dpid)));
   }
 
   /** Makes a switch refuse the rules that exceed this number. */
@@ -602,7 +648,8 @@ public final class Fabric implements AutoCloseable {
     ConnectPoint peer = wires.get(out);
     FakeHost host = hosts.get(out);
     if (peer != null) {
-      execute(() -> receive(peer, frame));
+      var unused =
+          loop.schedule(() -> receive(peer, frame), linkDelay.toNanos(), TimeUnit.NANOSECONDS);
     } else if (host != null) {
       host.receive(frame);
     }

@@ -38,7 +38,10 @@ final class Programming {
   private boolean confirming = true;
   private final Map<DatapathId, Integer> capacities = new HashMap<>();
   private long changesLeft = Long.MAX_VALUE;
-  final Set<DatapathId> stalled = new HashSet<>();
+
+  /** The changes that each stalled switch has yet to get. */
+  private final Map<DatapathId, List<Runnable>> stalled = new HashMap<>();
+
   Runnable afterEachRule = () -> {};
 
   Programming(Network network, Function<DatapathId, FakeSwitch> switches) {
@@ -75,6 +78,19 @@ final class Programming {
 
   boolean isConnected() {
     return changesLeft > 0;
+  }
+
+  void stall(DatapathId dpid) {
+    stalled.putIfAbsent(dpid, new ArrayList<>());
+  }
+
+  void resume(DatapathId dpid) {
+    Optional.ofNullable(stalled.remove(dpid)).ifPresent(changes -> changes.forEach(Runnable::run));
+  }
+
+  /** Returns whether the switch is stalled, and keeps the change for later if it is. */
+  private boolean defers(DatapathId dpid, Runnable change) {
+    return stalled.containsKey(dpid) && stalled.get(dpid).add(change);
   }
 
   void limit(DatapathId dpid, int rules) {
@@ -129,7 +145,7 @@ final class Programming {
   }
 
   void follow(NetworkEvent.FlowChanged flow) {
-    if (!isConnected() || stalled.contains(flow.entry().rule().dpid())) {
+    if (!isConnected() || defers(flow.entry().rule().dpid(), () -> follow(flow))) {
       return;
     }
     FlowEntry entry = flow.entry();
@@ -168,7 +184,7 @@ final class Programming {
   void follow(NetworkEvent.GroupChanged changed) {
     GroupEntry entry = changed.entry();
     Group group = entry.group();
-    if (!isConnected() || stalled.contains(group.dpid())) {
+    if (!isConnected() || defers(group.dpid(), () -> follow(changed))) {
       return;
     }
     changesLeft--;

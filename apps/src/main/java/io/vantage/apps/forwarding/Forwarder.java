@@ -147,7 +147,7 @@ final class Forwarder {
     }
     ForwardingPlan before = transition.plan;
     ForwardingPlan plan = before.next(snapshots.take(topology, settings));
-    times = times.after(before, plan, context.nanoTime());
+    times = times.after(before, plan, stored, context.nanoTime());
     if (!hasCaughtUp && context.hasCaughtUp()) {
       hasCaughtUp = true;
       times = topology.links().isEmpty() ? times : times.withStart(context.nanoTime());

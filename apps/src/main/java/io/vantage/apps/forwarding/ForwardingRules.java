@@ -1,10 +1,10 @@
 package io.vantage.apps.forwarding;
 
+import com.google.common.collect.Sets;
 import io.vantage.apps.forwarding.plan.ForwardingPlan;
 import io.vantage.apps.forwarding.plan.SwitchSetup;
 import io.vantage.apps.forwarding.plan.Transition;
 import io.vantage.apps.forwarding.protection.DetourRules;
-import io.vantage.apps.forwarding.protection.Detours;
 import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -14,7 +14,6 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.Group;
 import io.vantage.network.Egress;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.HostKey;
@@ -47,25 +46,32 @@ record ForwardingRules(
 
   @Override
   public Step<DesiredRules> forSwitch(SwitchInfo sw) {
-    return transition
-        .setUp(sw)
-        .map(setup -> DesiredRules.union(List.of(detours(sw, setup), tables(sw, setup))));
+    Step<SwitchSetup> setup = transition.setUp(sw);
+    Step<Boolean> dropsStrayTags = transition.dropsStrayTags(sw);
+    return new Step<>(
+        DesiredRules.union(
+            List.of(
+                dropsStrayTags.value() ? commonToDetours(sw) : DesiredRules.NOTHING,
+                detours(sw, setup.value()),
+                tables(sw, setup.value()))),
+        Sets.union(setup.waits(), dropsStrayTags.waits()));
+  }
+
+  private DesiredRules commonToDetours(SwitchInfo sw) {
+    ForwardingPlan plan = transition.plan;
+    List<Link> cables =
+        plan.topology.linksFrom(sw.id()).stream()
+            .filter(plan.snapshot.detours().cables::contains)
+            .toList();
+    return DetourRules.common(sw.id(), cables, context.name());
   }
 
   private DesiredRules detours(SwitchInfo sw, SwitchSetup setup) {
-    List<Group> groups =
-        setup.groups().stream().map(each -> DetourRules.group(each, context.name())).toList();
     ForwardingPlan plan = transition.plan;
-    if (!plan.hasDetours(sw)) {
-      return new DesiredRules(List.of(), List.of(), groups);
-    }
-    Detours detours = plan.snapshot.detours();
-    List<Link> cables =
-        plan.topology.linksFrom(sw.id()).stream().filter(detours.cables::contains).toList();
-    return DesiredRules.union(
-        List.of(
-            DetourRules.common(sw.id(), cables, context.name()),
-            new DesiredRules(detours.rulesOn(sw.id()), List.of(), groups)));
+    return new DesiredRules(
+        plan.hasDetours(sw) ? plan.snapshot.detours().rulesOn(sw.id()) : List.of(),
+        List.of(),
+        setup.groups().stream().map(each -> DetourRules.group(each, context.name())).toList());
   }
 
   private DesiredRules tables(SwitchInfo sw, SwitchSetup setup) {

@@ -38,6 +38,7 @@ final class StoredRules implements Installed {
   private final Function<DatapathId, SortedMap<Integer, Order<PortRole>>> roles;
   private final Function<DatapathId, Boolean> mayFloodUnknownHosts;
   private final ExpiringSet<HostKey> draining;
+  private volatile long detoursChangedNanos;
   private volatile Object version = new Object();
 
   StoredRules(InternalContext context) {
@@ -53,12 +54,20 @@ final class StoredRules implements Installed {
                 !rules.entries(dpid, entry -> floodsUnicast.test(entry.rule())).isEmpty()
                     || rules.on(dpid, FloodPort::isStoredIn).findAny().isEmpty());
     draining = new ExpiringSet<>(MAX_DRAINING, Transition.DRAIN_TIME, context::nanoTime);
+    detoursChangedNanos = context.nanoTime();
     context.onEvent(
         (partition, index, event) -> {
           rules
               .changedBy(event)
               .flatMap(entry -> ForwardingLayout.destinationOf(entry.rule()))
               .ifPresent(draining::renew);
+          if (rules
+              .changedBy(event)
+              .map(FlowEntry::rule)
+              .filter(DetourRules::isOfDetour)
+              .isPresent()) {
+            detoursChangedNanos = context.nanoTime();
+          }
           if (mayChangeFlooding(event)) {
             version = new Object();
           }
@@ -146,5 +155,20 @@ final class StoredRules implements Installed {
         .filter(rule -> !rules.isInstalled(rule.key()))
         .map(FlowRule::dpid)
         .findFirst();
+  }
+
+  @Override
+  public boolean isOnDetour(DatapathId dpid) {
+    return !rules.entries(dpid, entry -> DetourRules.isOfDetour(entry.rule())).isEmpty();
+  }
+
+  @Override
+  public long detoursChangedNanos() {
+    return detoursChangedNanos;
+  }
+
+  @Override
+  public boolean dropsStrayTags(DatapathId dpid) {
+    return rules.get(DetourRules.guard(dpid).key()).isPresent();
   }
 }

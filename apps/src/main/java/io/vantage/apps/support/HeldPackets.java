@@ -17,7 +17,9 @@ import java.util.concurrent.LinkedBlockingQueue;
  * Holds packets that cannot be sent yet, for example because their receiver is just being learned.
  * Each is tried again after every change of the topology, and at short intervals, for at most five
  * seconds. If its switch gets another master meanwhile, the packet goes to that replica, because
- * only the master knows the state of the ports. Thread-safe.
+ * only the master knows the state of the ports. A packet from a link is dropped if the spanning
+ * tree changes meanwhile, because it may be a {@linkplain io.vantage.path.FloodTree#isStale stale}
+ * copy of a flooded frame. Thread-safe.
  */
 public final class HeldPackets {
   /**
@@ -95,7 +97,9 @@ public final class HeldPackets {
 
   /** Returns whether the packet need not be held any longer. */
   private boolean tryAgain(Held each) {
-    if (context.switchOf(each.packet.dpid()).isEmpty()) {
+    if (context.floodTree().isStale(each.packet.receivedAt(), each.sinceNanos)) {
+      return true;
+    } else if (context.switchOf(each.packet.dpid()).isEmpty()) {
       context.redeliver(each.packet);
       return true;
     }

@@ -45,11 +45,15 @@ public final class Backlog {
   /**
    * A waiting packet.
    *
-   * @param deadlineNanos when it is dropped, by the dispatcher's {@link
+   * @param sinceNanos when it began to wait, by the dispatcher's {@link
    *     io.vantage.concurrent.TimeSource#nanoTime}
+   * @param deadlineNanos when it is dropped
    */
   record Waiting(
-      ForwardedPacket forwarded, long deadlineNanos, OtherLeaderAction otherLeaderAction) {
+      ForwardedPacket forwarded,
+      long sinceNanos,
+      long deadlineNanos,
+      OtherLeaderAction otherLeaderAction) {
     boolean isExpired(long nowNanos) {
       return nowNanos - deadlineNanos >= 0;
     }

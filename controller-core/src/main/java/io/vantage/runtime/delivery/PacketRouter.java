@@ -7,6 +7,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -133,7 +135,8 @@ public final class PacketRouter {
   }
 
   private Waiting waiting(ForwardedPacket forwarded, Duration limit, OtherLeaderAction action) {
-    return new Waiting(forwarded, nanoTime.getAsLong() + limit.toNanos(), action);
+    long now = nanoTime.getAsLong();
+    return new Waiting(forwarded, now, now + limit.toNanos(), action);
   }
 
   private void enqueue(Waiting waiting) {
@@ -153,17 +156,22 @@ public final class PacketRouter {
         waiting(new Departure(port, frame), MAX_WAIT_FOR_DISCOVERY, OtherLeaderAction.DROP));
   }
 
-  /**
-   * Sends a queued copy of a flooded frame. The copy is not sent over a link if the spanning tree
-   * has changed meanwhile, because the other switch may have the frame already.
-   */
   private void sendDelayedFlood(Waiting waiting) {
     ConnectPoint port = waiting.forwarded().port();
-    long floodedAt = waiting.deadlineNanos() - MAX_WAIT_FOR_DISCOVERY.toNanos();
-    if (edges.carriesFloods(port)
-        && (edges.paths().isEdge(port) || !edges.floodTree().hasChangedSince(floodedAt))) {
+    if (edges.carriesFloods(port) && !edges.floodTree().isStale(port, waiting.sinceNanos())) {
       route(waiting.forwarded(), OtherLeaderAction.DROP);
     }
+  }
+
+  /** Skips the multicast packet-ins that would be flooded along another tree than they came by. */
+  private Consumer<Waiting> unlessStale(Consumer<Waiting> next) {
+    return waiting -> {
+      if (!(waiting.forwarded() instanceof Arrival arrival
+          && EthernetHeader.isMulticast(EthernetHeader.dst(arrival.packet().data()))
+          && edges.floodTree().isStale(arrival.port(), waiting.sinceNanos()))) {
+        next.accept(waiting);
+      }
+    };
   }
 
   /** Returns whether any packet waits for {@link #retry}. */
@@ -175,10 +183,11 @@ public final class PacketRouter {
   /** Tries again to deliver the waiting packets, and drops those that have waited too long. */
   public void retry() {
     undecidedArrivals.retry(
-        this::isUndecided, waiting -> route(waiting.forwarded(), OtherLeaderAction.FORWARD));
+        this::isUndecided,
+        unlessStale(waiting -> route(waiting.forwarded(), OtherLeaderAction.FORWARD)));
     undecidedBroadcasts.retry(this::isUndecided, this::sendDelayedBroadcast);
     undecidedFloods.retry(this::isUndecided, this::sendDelayedFlood);
-    packets.retry(each -> switches.lacksLeader(each.dpid()), this::deliverOrQueue);
+    packets.retry(each -> switches.lacksLeader(each.dpid()), unlessStale(this::deliverOrQueue));
     broadcasts.retry(each -> switches.lacksLeader(each.dpid()), this::deliverOrQueue);
   }
 

@@ -26,7 +26,7 @@ public final class ForwardingPlan {
   public final ForwardingGraph graph;
 
   /** Whether the network needs detours, and is small enough for them. */
-  private final boolean hasProtection;
+  final boolean hasProtection;
 
   public ForwardingPlan(Snapshot snapshot) {
     this(snapshot, new ForwardingGraph(treeOf(snapshot), snapshot.costs()));

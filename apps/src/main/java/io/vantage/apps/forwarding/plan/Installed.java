@@ -32,6 +32,12 @@ public interface Installed {
    */
   SortedMap<Integer, Order<PortRole>> roles(DatapathId dpid);
 
+  /** Returns whether a switch has yet to confirm the role of one of its ports. */
+  default boolean isPending(ConnectPoint port) {
+    Order<PortRole> role = roles(port.dpid()).get(port.port());
+    return role != null && role.isPending();
+  }
+
   /**
    * Returns the ports by which a switch sends the frames for a host, or empty if it has no rule for
    * them. A rule without ports sends them to the controller.
@@ -52,4 +58,13 @@ public interface Installed {
 
   /** Returns a switch that has not confirmed its rules for one direction of a detour. */
   Optional<DatapathId> unconfirmedSwitch(Detour detour);
+
+  /** Returns whether a switch may still have a rule of any detour. */
+  boolean isOnDetour(DatapathId dpid);
+
+  /** Returns when a switch has last got, lost or confirmed such a rule. */
+  long detoursChangedNanos();
+
+  /** Returns whether a switch has the rules that drop the frames of unknown detours. */
+  boolean dropsStrayTags(DatapathId dpid);
 }

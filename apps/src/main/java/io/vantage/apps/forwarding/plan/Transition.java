@@ -40,7 +40,8 @@ import java.util.stream.Stream;
  *       failure, it makes the detour their only choice ({@link #failover}).
  *   <li><b>Flooding does not change.</b> The link stays on the spanning tree while its detour
  *       works. Otherwise, its ports are closed first, and another link opens when they have
- *       confirmed that, because a short gap is better than a loop ({@link #role}).
+ *       confirmed that and the frames on the old tree have arrived, because a short gap is better
+ *       than a loop ({@link #role}).
  *   <li><b>The routes move to the shortest paths that are left</b>, from each host outwards, as in
  *       RFC 6976. A route that still works, by the detour, waits until its new path is complete. A
  *       broken one waits only as long as it could cause a loop ({@link #route}).
@@ -56,7 +57,11 @@ public final class Transition {
   /** The time that frames on an old path get to arrive before the next switch changes. */
   public static final Duration DRAIN_TIME = Duration.ofMillis(250);
 
-  /** The time in which other masters may still commit what they have decided for the old tree. */
+  /**
+   * The time between a change of the tree and the opening of its new ports. Other masters may still
+   * commit what they have decided for the old tree. It starts again when a port of the old tree has
+   * closed, so that the frames which have passed that port arrive first.
+   */
   public static final Duration FORWARD_DELAY = Duration.ofMillis(200);
 
   /**
@@ -195,6 +200,25 @@ public final class Transition {
     return plan.protectedLink(sw, port).isPresent() || standIn(sw, port).isPresent();
   }
 
+  /**
+   * Returns whether a switch should drop the frames of detours that it does not know. If the
+   * network loses its protection, these rules go last. Otherwise, hosts would get such frames with
+   * the tag.
+   */
+  public Step<Boolean> dropsStrayTags(SwitchInfo sw) {
+    if (plan.hasProtection || !installed.dropsStrayTags(sw.id())) {
+      return Step.done(plan.hasDetours(sw));
+    }
+    return plan.topology.linksTo(sw.id()).stream()
+        .map(link -> link.from().dpid())
+        .filter(installed::isOnDetour)
+        .<Wait>map(Wait.PossibleChange::new)
+        .findFirst()
+        .or(() -> until(installed.detoursChangedNanos(), DRAIN_TIME))
+        .map(wait -> Step.waiting(true, wait))
+        .orElse(Step.done(false));
+  }
+
   // ---- 2. flooding
 
   /** Returns the role that a port should have now. */
@@ -238,9 +262,16 @@ public final class Transition {
         .or(
             () ->
                 plan.topology.connected().stream()
-                    .filter(this::mayFloodOutsideThePlan)
+                    .filter(dpid -> isClosing(dpid) || mayFloodOutsideThePlan(dpid))
                     .<Wait>map(Wait.Confirmation::new)
                     .findFirst());
+  }
+
+  /**
+   * Stays true until the forward delay has started again, even if the switch has just confirmed.
+   */
+  private boolean isClosing(DatapathId dpid) {
+    return times.closing().stream().anyMatch(port -> port.dpid().equals(dpid));
   }
 
   private boolean mayFloodOutsideThePlan(DatapathId dpid) {

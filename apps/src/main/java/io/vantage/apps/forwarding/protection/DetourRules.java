@@ -104,7 +104,7 @@ public final class DetourRules {
    * Returns the rule that keeps hosts out of the detours. It is installed last, so it implies all
    * {@link #common} rules.
    */
-  static FlowRule guard(DatapathId dpid) {
+  public static FlowRule guard(DatapathId dpid) {
     return clearPriority(dpid, Stage.ACCESS, ANY_TAG);
   }
 
@@ -200,6 +200,11 @@ public final class DetourRules {
   /** Returns whether a rule of the app is one of those that this class builds. */
   public static boolean includes(FlowRule rule) {
     return rule.priority() >= FOREIGN_TAG;
+  }
+
+  /** Returns whether a rule of the app is one of those that {@link #of} builds. */
+  public static boolean isOfDetour(FlowRule rule) {
+    return rule.priority() >= HOP;
   }
 
   private static Match tagOf(Detour detour) {

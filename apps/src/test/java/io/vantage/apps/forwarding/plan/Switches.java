@@ -157,6 +157,21 @@ record Switches(SmallNetwork network, List<Progress> all) implements Installed {
     return Optional.empty();
   }
 
+  @Override
+  public boolean isOnDetour(DatapathId dpid) {
+    return false;
+  }
+
+  @Override
+  public long detoursChangedNanos() {
+    return 0;
+  }
+
+  @Override
+  public boolean dropsStrayTags(DatapathId dpid) {
+    return false;
+  }
+
   // ---- what frames do, if every link passes them, by itself or by its detour
 
   /** Returns the highest number of copies of a broadcast that can reach a switch's edge port. */

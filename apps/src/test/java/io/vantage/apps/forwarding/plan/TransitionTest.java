@@ -149,7 +149,7 @@ class TransitionTest {
           plan,
           switches,
           port -> true,
-          knowledge == ONE_PORT_DOWN ? times : times.after(plan, plan, times.treeNanos()),
+          knowledge == ONE_PORT_DOWN ? times : times.after(plan, plan, switches, times.treeNanos()),
           0);
     }
 
