@@ -6,7 +6,9 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.Port;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkCommand;
@@ -120,6 +122,31 @@ class DiscoveryTest {
 
     pair.get(0).setPort(1, true);
     assertThat(scenario.until(() -> links(3).size() == 2)).isLessThan(Duration.ofMillis(2500));
+  }
+
+  /**
+   * The report of a port with a new address removes its links, including any that were found
+   * meanwhile. If it then counted as a host's port, like the other end, broadcasts would loop.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 300, 600})
+  void shouldNotSettleAPortWithANewAddressWithoutItsLink(int commitMillis) {
+    SimulatedSwitch sw = pair().get(0);
+    scenario.pass(Duration.ofSeconds(3));
+    scenario.cluster().delay(Duration.ofMillis(commitMillis));
+
+    for (int change = 1; change <= 3; change++) {
+      sw.setPort(new Port(sw.at(1).dpid(), 1, "eth1", new MacAddress(change), true, 0));
+      for (int step = 0; step < 110; step++) {
+        scenario.pass(Duration.ofMillis(20));
+        assertThat(
+                scenario.replica(1).discovery.isSettled(sw.at(1))
+                    && !scenario.view(1).topology().hasLink(sw.at(1)))
+            .as("is a host's port %d ms after change %d", 20 * step, change)
+            .isFalse();
+      }
+    }
+    scenario.until(() -> links(1).size() == 2);
   }
 
   /** The link returns at each phase of a round of probes, and its commit may outlast the round. */

@@ -135,6 +135,7 @@ public final class SwitchDiscovery {
       portChanged(port);
       if (port.up()
           && discovery.hasBeenUpLongEnough(port.connectPoint())
+          && !hasUnreportedAddress(port)
           && !damping.isDamped(port.number())) {
         discovery.settle(port.connectPoint());
       }
@@ -400,10 +401,11 @@ public final class SwitchDiscovery {
 
   /**
    * Starts to probe a port that has come up. {@link LinkDiscovery#SETTLING_TIME} starts with the
-   * first probe that is sent. That probe is delayed until the key that signs probes is known.
+   * first probe that is sent. That probe is delayed until the key that signs probes is known, and
+   * until a new address of the port has been reported, because that report removes its links.
    */
   private void startProbing(UpPort up) {
-    if (send(up, ALL_KINDS)) {
+    if (!hasUnreportedAddress(up.port) && send(up, ALL_KINDS)) {
       if (!discovery.isSettled(up.port.connectPoint())) {
         EXTRA_PROBE_DELAYS.forEach(delay -> context.after(delay, () -> probeUnlessLinked(up)));
         context.after(LinkDiscovery.SETTLING_TIME, () -> settle(up));
@@ -411,6 +413,10 @@ public final class SwitchDiscovery {
     } else if (isStillUp(up)) {
       context.after(RETRY_DELAY, () -> startProbing(up));
     }
+  }
+
+  private boolean hasUnreportedAddress(Port port) {
+    return !topology().ports().getOrDefault(port.connectPoint(), port).mac().equals(port.mac());
   }
 
   private void probeUnlessLinked(UpPort up) {

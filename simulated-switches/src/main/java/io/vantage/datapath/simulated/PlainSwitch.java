@@ -117,7 +117,11 @@ public class PlainSwitch {
   }
 
   public void setPort(int number, boolean up) {
-    Port port = port(number, up);
+    setPort(port(number, up));
+  }
+
+  /** Adds a port, or replaces the one with its number. A cable stays plugged in. */
+  public void setPort(Port port) {
     datapath.addPort(port);
     roles.all().forEach(c -> c.run(() -> c.listener.portChanged(c, port)));
   }
