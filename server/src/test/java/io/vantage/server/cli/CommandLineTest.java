@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.vantage.apps.intent.IntentStatus;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.kit.AppJars;
 import io.vantage.model.MacAddress;
@@ -19,7 +20,9 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.DisconnectSwitch;
+import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.TestNetwork;
+import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.cluster.PortUserFinder;
 import io.vantage.server.cli.cluster.RunCommand;
@@ -105,16 +108,15 @@ class CommandLineTest {
     Files.createFile(trigger);
 
     await()
-        .untilAsserted(
-            () ->
-                assertThat(run("apps").out())
-                    .containsPattern("mine +1 +1\\.0 +r1 ")
-                    .contains(
-                        "mine on r1 has failed",
-                        "last during a task",
-                        "no luck",
-                        "(Mine.java:",
-                        "r1.log"));
+        .untilAsserted(() ->
+            assertThat(run("apps").out())
+                .containsPattern("mine +1 +1\\.0 +r1 ")
+                .contains(
+                    "mine on r1 has failed",
+                    "last during a task",
+                    "no luck",
+                    "(Mine.java:",
+                    "r1.log"));
     run("app", "remove", "mine");
   }
 
@@ -438,8 +440,9 @@ class CommandLineTest {
     Files.createFile(replica.configFile());
     String answer =
         """
- {"replica":"%s", "data":"%s", "process":0, "replicas":[], "tokenFiles":[], "proof":"",
-  "ready":true, "reasons":[], "warnings":[]}"""
+        {"replica":"%s", "data":"%s", "process":0, "replicas":[], "tokenFiles":[], "proof":"",
+         "ready":true, "reasons":[], "warnings":[]}\
+        """
             .formatted(replica.id(), replica.data());
     HttpServer other =
         HttpServer.create(new InetSocketAddress(replica.host(), LocalReplica.HTTP_PORT), 0);
@@ -584,7 +587,11 @@ class CommandLineTest {
 
   @Test
   void shouldShowWhereLeadersSitAndWhy() throws JsonProcessingException {
-    await().until(() -> run("seer", "status").out().contains("stay: leaders stay"));
+    // Other tests transfer p1, and SEER would give that as its reason.
+    api.submit(new SetConfiguration(ManualTransfers.key(PartitionId.data(1)), ""));
+    await()
+        .untilAsserted(
+            () -> assertThat(run("seer").out()).containsPattern("p1 +r1 .*stay: leaders stay"));
 
     Run status = run("seer", "status");
     assertThat(status.out())
