@@ -31,7 +31,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The time of every entry in the jars: the same sources and JDK give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -77,8 +77,8 @@
     <axe.version>4.11.1</axe.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- A test has a tag if it needs more than a JDK, or much time (ADR 30). 'mvn test' runs those without one. -->
     <groups>none()</groups>
@@ -88,7 +88,8 @@
     <!-- Atomix reads private fields of java.util for its zero-copy collections. -->
     <!-- The JVMs of tests need these options of scripts/run-java too. -->
     <jvm.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</jvm.opens>
-    <jvm.attach>-XX:+StartAttachListener -Djdk.attach.allowAttachSelf=true</jvm.attach>
+    <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
+    <jvm.attach>-XX:+EnableDynamicAgentLoading -XX:+StartAttachListener -Djdk.attach.allowAttachSelf=true</jvm.attach>
     <!-- The profile "coverage" sets this to the agent of JaCoCo. -->
     <jvm.coverage/>
   </properties>
@@ -474,12 +475,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>for-authors-of-apps</id>
@@ -492,27 +493,27 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
           <executions>
             <execution>
               <!-- scripts/assemble copies the jars that this file lists. -->
@@ -531,7 +532,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <compilerArgs>
@@ -552,10 +553,10 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- The simulator attaches to its own JVM; without these it needs another one, and at most 10 s. -->
-            <argLine>@{jvm.coverage} ${jvm.opens} ${jvm.attach} -Xms600m -Xmn400m -Xmx2g -XX:MetaspaceSize=200m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>@{jvm.coverage} ${jvm.opens} ${jvm.native} ${jvm.attach} -Xms600m -Xmn400m -Xmx2g -XX:MetaspaceSize=200m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
@@ -574,7 +575,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>2.46.1</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -595,7 +596,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -612,10 +613,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.6.3,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>

@@ -100,7 +100,7 @@ def findings(files: list[Path]) -> list[str]:
     with tempfile.NamedTemporaryFile("w", encoding="utf-8", suffix=".md") as collected:
         collected.write("".join(re.sub(r"^\W+|[<*]", "", text) + "\n\n" for _, text in texts))
         collected.flush()
-        vale = HOME / "target" / "conda-forge" / "bin" / "vale"
+        vale = HOME / "target" / "downloads" / "bin" / "vale"
         options = [f"--config={HOME}/docs/vale/vale.ini", "--output=JSON", "--no-exit"]
         checked = [collected.name, *(file for file in files if file.suffix == ".md")]
         report = subprocess.run([vale, *options, *checked], stdout=subprocess.PIPE, check=True, timeout=600)

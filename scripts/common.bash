@@ -6,7 +6,8 @@ home=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 # Its time is that of the last successful build. It contains the home directory of the JDK that was used.
 stamp=$home/target/built
 
-conda_packages=$home/target/conda-forge
+# The programs that scripts/install downloads, because Debian lacks them or has too old a version.
+downloaded=$home/target/downloads
 
 # The kernel and the Debian roots of './vantage test --release'. They are not in target/, because they must stay root's.
 machines=/var/cache/vantage-machines
@@ -29,11 +30,11 @@ refuse_arguments() {
   exit 2
 }
 
-# Installs a JDK and Maven if they are missing, and selects that JDK.
+# Installs a JDK and Maven if they are missing, and selects them.
 use_jdk() {
   "$home/scripts/install" build || exit
   JAVA_HOME=$("$home/scripts/find-java" javac) || exit
-  export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
+  export JAVA_HOME PATH=$JAVA_HOME/bin:$downloaded/bin:$PATH
 }
 
 # Succeeds if Open vSwitch can use the kernel's datapath. It loads the module if necessary, as Open vSwitch would.

@@ -1,4 +1,4 @@
-// The settings with which scripts/lint runs ESLint. Both modules come with ESLint.
+// The settings with which scripts/lint runs ESLint.
 const js = require("@eslint/js");
 const globals = require("globals");
 

@@ -50,4 +50,5 @@ def test_should_see_without_sudo_that_open_vswitch_runs(debian: Container) -> No
 
 
 def test_should_let_the_user_build_a_java_app(debian: Container) -> None:
-    debian.run("cd ~; vantage/vantage app new my-switch; cd my-switch; mvn -B -q verify")
+    debian.run("cd ~; vantage/vantage app new my-switch")
+    debian.run("cd ~/my-switch; PATH=~/vantage/target/downloads/bin:$PATH mvn -B -q verify")

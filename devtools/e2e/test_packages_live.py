@@ -18,6 +18,13 @@ PAGE = (HOME / "docs" / "start" / "install.md").read_text(encoding="utf-8")
 DEADLINE_SECONDS = 600
 STUDENT = "runuser -u student --"
 
+# The container has no network. If its Java 25 is not Debian's, this tells apt about it, as Temurin's package does.
+DECLARE_JAVA = (
+    "mkdir -p /tmp/java/DEBIAN && printf '%s\\n' 'Package: local-java' 'Version: 25' 'Architecture: all'"
+    " 'Maintainer: nobody' 'Description: Java' 'Provides: java25-runtime-headless' >/tmp/java/DEBIAN/control"
+    " && dpkg-deb --build /tmp/java && dpkg -i /tmp/java.deb"
+)
+
 
 @pytest.mark.release
 class PackagesTest(unittest.TestCase):
@@ -39,6 +46,7 @@ class PackagesTest(unittest.TestCase):
         self.addCleanup(machine.close)
         self.sh = machine.run
         self.sh(f"! command -v mvn && ! test -e {shlex.quote(LAUNCHER)} && useradd --create-home student")
+        self.sh(f"apt-cache policy openjdk-25-jre-headless | grep -q 'Installed: 2' || {{ {DECLARE_JAVA}; }}")
 
     def type_page(self, start: str, end: str | None = None) -> None:
         """Types docs/start/install.md from one heading to another, and prints how long that took."""
@@ -119,5 +127,6 @@ class PackagesTest(unittest.TestCase):
         """Maven, with its plugins but nothing of Vantage, builds a new app that the service accepts."""
         maven = Path(shutil.which("mvn") or "").resolve()
         self.sh(f"umount ~/.m2 {maven.parent.parent}; rm -rf ~/.m2/repository/io/vantage")
-        self.sh(f"cd /tmp; vantage app new mine; cd mine; MAVEN_OPTS=-XX:TieredStopAtLevel=1 {maven} -B -q verify")
+        options = "JAVA_HOME=$(/usr/share/vantage/scripts/find-java javac) MAVEN_OPTS=-XX:TieredStopAtLevel=1"
+        self.sh(f"cd /tmp; vantage app new mine; cd mine; {options} {maven} -B -q verify")
         self.sh("vantage app install /tmp/mine/target/mine-1.0.jar")

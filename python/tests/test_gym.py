@@ -7,7 +7,7 @@ import pytest
 from vantage_sdn import VantageError
 
 pytestmark = pytest.mark.slow
-DOWNLOADED = Path(__file__).resolve().parents[2] / "target/conda-forge/lib/python3.11/site-packages"
+DOWNLOADED = Path(__file__).resolve().parents[2] / "target/downloads/lib/python3.10/site-packages"
 
 
 @pytest.fixture

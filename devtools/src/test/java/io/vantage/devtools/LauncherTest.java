@@ -102,7 +102,15 @@ class LauncherTest {
   @Test
   void shouldSayWhatToInstallIfItCannotInstallIt() throws IOException {
     assertThat(vantage("--help"))
-        .contains("needs openjdk-17-jdk-headless maven", "scripts/install build");
+        .contains("openjdk-25", "apache-maven-3.10", "scripts/install build");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3.8.7, true", "3.9.16, true", "3.10.0, false", "4.0.0, false"})
+  void shouldDownloadMavenOnlyIfTheInstalledOneIsTooOld(String version, boolean isTooOld)
+      throws IOException {
+    program(programs.resolve("mvn"), "echo Apache Maven " + version);
+    assertThat(vantage("--help").contains("apache-maven")).isEqualTo(isTooOld);
   }
 
   @ParameterizedTest
@@ -127,7 +135,7 @@ class LauncherTest {
 
   @Test
   void shouldSayThatJavaIsMissing() throws IOException {
-    assertThat(vantage("doctor")).containsPattern("Java +bad").contains("apt-get install");
+    assertThat(vantage("doctor")).containsPattern("Java +bad").contains("scripts/install build");
   }
 
   @ParameterizedTest
@@ -135,10 +143,10 @@ class LauncherTest {
   void shouldUseTheRecentJavaOfJavaHome(boolean besideAnOldDefault) throws IOException {
     Files.delete(clone.resolve("pom.xml")); // an installation, which has nothing to build
     if (besideAnOldDefault) {
-      Path old = java("old", "1.8.0_402");
+      Path old = java("old", "21.0.2");
       Files.createSymbolicLink(programs.resolve("java"), old.resolve("bin/java"));
     }
-    Path recent = java("recent", "21.0.2");
+    Path recent = java("recent", "25.0.3");
     assertThat(run("JAVA_HOME=" + recent + " " + clone.resolve("vantage") + " switches"))
         .isEqualTo("recent\n");
   }

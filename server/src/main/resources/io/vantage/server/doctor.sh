@@ -4,11 +4,6 @@
 set -u
 PATH=$PATH:/usr/sbin:/sbin
 
-least_java=17
-# The available versions depend on the release of Debian or Ubuntu.
-command -v javac >/dev/null ||
-  jdk=$(apt-cache --names-only search '^openjdk-(17|21|25)-jdk-headless$' 2>/dev/null | sort 2>/dev/null | sed 's/ .*//;q')
-jdk=${jdk:-openjdk-17-jdk-headless}
 sudo='sudo '
 [ "$(id -u)" = 0 ] && sudo=
 install="${sudo}apt-get install"
@@ -23,24 +18,24 @@ first_line() {
   timeout 5 "$@" 2>&1 </dev/null | sed -n '/[^ ]/{s/\x1b\[[0-9;]*m//g;p;q}'
 }
 
-# Checks that a program is installed. Usage: program THING bad|limited PACKAGE COMMAND...
+# Checks that a program is installed. Usage: program THING PACKAGE COMMAND...
 program() {
-  if command -v "$4" >/dev/null; then
-    finding "$1" good "$(first_line "${@:4}")"
+  if command -v "$3" >/dev/null; then
+    finding "$1" good "$(first_line "${@:3}")"
   else
-    finding "$1" "$2" 'not installed' "$install $3"
+    finding "$1" limited 'not installed' "$install $2"
   fi
 }
 
-java_runtime() {
+# Checks the version of a tool that the build needs. Usage: build_tool THING LEAST_VERSION COMMAND...
+build_tool() {
   local version=none
-  command -v java >/dev/null && version=$(java -fullversion 2>&1 | sed -En 's/.*"([^"]*)".*/\1/p')
-  local major=${version#1.}
-  major=${major%%[!0-9]*}
-  if [ "${major:-0}" -ge "$least_java" ]; then
-    finding Java good "$version"
+  command -v "$3" >/dev/null && [[ $(timeout 5 "${@:3}" 2>&1) =~ (version\ \"|javac\ |Maven\ )([0-9.]+) ]] &&
+    version=${BASH_REMATCH[2]}
+  if [ $version != none ] && sort -CV <<<"$2"$'\n'"$version"; then
+    finding "$1" good "$version"
   else
-    finding Java bad "$version" "requires $least_java or newer: $install $jdk"
+    finding "$1" bad "$version" "requires $2 or newer: ${sudo}scripts/install build"
   fi
 }
 
@@ -97,7 +92,7 @@ how_to_stop() {
 }
 
 switches() {
-  program 'Open vSwitch' limited openvswitch-switch ovs-vsctl -V
+  program 'Open vSwitch' openvswitch-switch ovs-vsctl -V
   command -v ovs-vsctl >/dev/null || return
   local version ours='--custom mininet-topologies/vantage.py'
   [ -d /usr/share/vantage ] && ours='--controller vantage' # the Debian package
@@ -120,7 +115,7 @@ switches() {
   else
     finding datapath limited 'no kernel module' \
       "Mininet's own switches never connect. Use mn $ours (scripts: docs/guides/mininet.md)"
-    program ethtool limited ethtool ethtool --version # for TCP on the userspace datapath
+    program ethtool ethtool ethtool --version # for TCP on the userspace datapath
   fi
 }
 
@@ -177,15 +172,15 @@ print_json() {
   printf '\n]\n'
 }
 
-java_runtime
+build_tool Java 25 java -fullversion
 if [ -n "${BASH_SOURCE[0]:-}" ]; then # Not needed in an installation, which reads this script from its jar.
-  program JDK bad "$jdk" javac -version
-  program Maven bad maven mvn -v
+  build_tool JDK 25 javac -version
+  build_tool Maven 3.10 mvn -B -v
 fi
 size
 ports
 switches
-program Mininet limited mininet mn --version
+program Mininet mininet mn --version
 rights
 finding logs good "of local replicas: $HOME/.vantage/logs"
 

@@ -275,7 +275,7 @@ public final class Machine {
   }
 
   private static boolean holdsLock() {
-    long[] self = {Thread.currentThread().getId()};
+    long[] self = {Thread.currentThread().threadId()};
     ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(self, true, false)[0];
     return info.getLockedMonitors().length > 0;
   }

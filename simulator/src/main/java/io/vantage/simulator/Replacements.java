@@ -17,6 +17,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -74,7 +75,8 @@ public final class Replacements {
           entry("java/lang/Math", Set.of("random")),
           entry("java/lang/Object", Set.of("wait")),
           entry("java/lang/StrictMath", Set.of("random")),
-          entry("java/lang/Thread", Set.of("join", "sleep(JI")),
+          entry("java/lang/Thread", Set.of("join", "sleep(JI", "startVirtualThread")),
+          entry("java/lang/Thread$Builder", Set.of("start")),
           entry("java/lang/management/RuntimeMXBean", Set.of("getStartTime", "getUptime")),
           entry("java/nio/file/Files", Set.of("getLastModifiedTime")),
           entry("java/nio/file/attribute/BasicFileAttributes", Set.of("creation", "last")),
@@ -99,7 +101,11 @@ public final class Replacements {
           entry("java/util/concurrent/ExecutorService", Set.of("invokeAll", "invokeAny")),
           entry(
               "java/util/concurrent/Executors",
-              Set.of("newCachedThreadPool", "newWorkStealingPool")),
+              Set.of(
+                  "newCachedThreadPool",
+                  "newThreadPerTask",
+                  "newVirtualThread",
+                  "newWorkStealingPool")),
           entry("java/util/concurrent/ForkJoinPool", Set.of("")),
           entry("java/util/concurrent/Phaser", Set.of("arriveAndAwait", "await")),
           entry(
@@ -137,12 +143,11 @@ public final class Replacements {
   public static void refuse(String what) {
     Simulation.current()
         .filter(simulation -> !isCalendarTemplate(what))
-        .ifPresent(
-            simulation -> {
-              NotSimulatedError error = new NotSimulatedError(what);
-              simulation.fail(error);
-              throw error;
-            });
+        .ifPresent(simulation -> {
+          NotSimulatedError error = new NotSimulatedError(what);
+          simulation.fail(error);
+          throw error;
+        });
   }
 
   /**
@@ -198,13 +203,12 @@ public final class Replacements {
 
   private static String caller() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .map(StackWalker.StackFrame::getClassName)
-                    .filter(name -> !name.startsWith("io.vantage.simulator."))
-                    .findFirst()
-                    .orElse(""));
+        .walk(frames ->
+            frames
+                .map(StackWalker.StackFrame::getClassName)
+                .filter(name -> !name.startsWith("io.vantage.simulator."))
+                .findFirst()
+                .orElse(""));
   }
 
   public static UUID UUID_randomUUID() {
@@ -221,6 +225,15 @@ public final class Replacements {
     return hash;
   }
 
+  /** Returns a map with a fixed order, for the reason that {@link #TYPES} gives. */
+  public static <K, V> HashMap<K, V> HashMap_newHashMap(int size) {
+    return LinkedHashMap.newLinkedHashMap(size);
+  }
+
+  public static <T> HashSet<T> HashSet_newHashSet(int size) {
+    return LinkedHashSet.newLinkedHashSet(size);
+  }
+
   // ---- threads
 
   public static Thread Thread_currentThread() {
@@ -229,12 +242,16 @@ public final class Replacements {
   }
 
   /** Returns the simulated thread ID, because real IDs depend on the other threads of the JVM. */
-  public static long Thread_getId(Thread thread) {
+  public static long Thread_threadId(Thread thread) {
     Simulation simulation = simulationOrNull();
     if (simulation == null) {
-      return thread.getId();
+      return thread.threadId();
     }
     return thread == simulation.thread().javaThread ? simulation.thread().id : 0;
+  }
+
+  public static long Thread_getId(Thread thread) {
+    return Thread_threadId(thread);
   }
 
   public static void Thread_start(Thread thread) {
@@ -248,6 +265,10 @@ public final class Replacements {
 
   public static void Thread_sleep(long millis) throws InterruptedException {
     TimeUnit_sleep(TimeUnit.MILLISECONDS, millis);
+  }
+
+  public static void Thread_sleep(Duration time) throws InterruptedException {
+    TimeUnit_sleep(TimeUnit.NANOSECONDS, TimeUnit.NANOSECONDS.convert(time));
   }
 
   public static void TimeUnit_sleep(TimeUnit unit, long time) throws InterruptedException {

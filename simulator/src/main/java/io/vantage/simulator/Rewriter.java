@@ -94,9 +94,8 @@ final class Rewriter implements ClassFileTransformer {
   private final Map<String, String> types = new HashMap<>();
 
   private Rewriter() {
-    Replacements.TYPES.forEach(
-        (type, substitute) ->
-            types.put(Type.getInternalName(type), Type.getInternalName(substitute)));
+    Replacements.TYPES.forEach((type, substitute) ->
+        types.put(Type.getInternalName(type), Type.getInternalName(substitute)));
   }
 
   /** Rewrites all classes from now on, including those already loaded. */
@@ -113,10 +112,8 @@ final class Rewriter implements ClassFileTransformer {
     Class<?>[] loaded =
         Arrays.stream(jvm.getAllLoadedClasses())
             .filter(jvm::isModifiableClass)
-            .filter(
-                type ->
-                    type.getName().startsWith(IMMUTABLE_COLLECTIONS)
-                        || rewriter.needsRewriting(type))
+            .filter(type ->
+                type.getName().startsWith(IMMUTABLE_COLLECTIONS) || rewriter.needsRewriting(type))
             .toArray(Class<?>[]::new);
     rewrite(jvm, loaded);
     installed = true;
@@ -144,6 +141,7 @@ final class Rewriter implements ClassFileTransformer {
    * Makes the iteration order of {@code Set.of} and {@code Map.of} constant. It normally differs
    * between JVMs.
    */
+  @SuppressWarnings("removal") // Nothing else can change a static final field.
   private static void fixOrderOfImmutableCollections() {
     try {
       Field access = Unsafe.class.getDeclaredField("theUnsafe");

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.OffsetTime;
@@ -50,12 +51,11 @@ class SimulationTest {
   void shouldLetAnHourPassInNoTime() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       long passed =
-          simulation.run(
-              () -> {
-                long begin = System.nanoTime();
-                TimeUnit.HOURS.sleep(1);
-                return System.nanoTime() - begin;
-              });
+          simulation.run(() -> {
+            long begin = System.nanoTime();
+            TimeUnit.HOURS.sleep(1);
+            return System.nanoTime() - begin;
+          });
 
       assertThat(Duration.ofNanos(passed)).isEqualTo(Duration.ofHours(1));
     }
@@ -65,16 +65,15 @@ class SimulationTest {
   void shouldRunWhatIsScheduledInOrder() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       List<String> seen =
-          simulation.run(
-              () -> {
-                List<String> order = new ArrayList<>();
-                ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(1);
-                timer.schedule(() -> order.add("late"), 2, TimeUnit.MINUTES);
-                timer.schedule(() -> order.add("soon"), 1, TimeUnit.MINUTES);
-                timer.execute(() -> order.add("now"));
-                Thread.sleep(180_000);
-                return order;
-              });
+          simulation.run(() -> {
+            List<String> order = new ArrayList<>();
+            ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(1);
+            timer.schedule(() -> order.add("late"), 2, TimeUnit.MINUTES);
+            timer.schedule(() -> order.add("soon"), 1, TimeUnit.MINUTES);
+            timer.execute(() -> order.add("now"));
+            Thread.sleep(180_000);
+            return order;
+          });
 
       assertThat(seen).containsExactly("now", "soon", "late");
     }
@@ -84,15 +83,14 @@ class SimulationTest {
   void shouldTerminateAPoolOnceItHasNothingLeftToDo() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       boolean terminated =
-          simulation.run(
-              () -> {
-                ScheduledExecutorService pool = new ScheduledThreadPoolExecutor(1);
-                pool.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.SECONDS);
-                pool.schedule(() -> {}, 1, TimeUnit.HOURS).cancel(false);
-                Thread.sleep(2500);
-                pool.shutdown();
-                return pool.awaitTermination(1, TimeUnit.MINUTES);
-              });
+          simulation.run(() -> {
+            ScheduledExecutorService pool = new ScheduledThreadPoolExecutor(1);
+            pool.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.SECONDS);
+            pool.schedule(() -> {}, 1, TimeUnit.HOURS).cancel(false);
+            Thread.sleep(2500);
+            pool.shutdown();
+            return pool.awaitTermination(1, TimeUnit.MINUTES);
+          });
 
       assertThat(terminated).isTrue();
     }
@@ -103,22 +101,20 @@ class SimulationTest {
   void shouldWakeThoseThatBlockWhenTheyAreDue() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       List<String> seen =
-          simulation.run(
-              () -> {
-                List<String> order = new ArrayList<>();
-                CountDownLatch done = new CountDownLatch(2);
-                for (int seconds : List.of(1, 3)) {
-                  Executors.newSingleThreadExecutor()
-                      .execute(
-                          () -> {
-                            simulation.sleep(Duration.ofSeconds(seconds));
-                            order.add(seconds + " at " + simulation.now() / 1_000_000_000);
-                            done.countDown();
-                          });
-                }
-                done.await();
-                return order;
-              });
+          simulation.run(() -> {
+            List<String> order = new ArrayList<>();
+            CountDownLatch done = new CountDownLatch(2);
+            for (int seconds : List.of(1, 3)) {
+              Executors.newSingleThreadExecutor()
+                  .execute(() -> {
+                    simulation.sleep(Duration.ofSeconds(seconds));
+                    order.add(seconds + " at " + simulation.now() / 1_000_000_000);
+                    done.countDown();
+                  });
+            }
+            done.await();
+            return order;
+          });
 
       assertThat(seen).containsExactly("1 at 1", "3 at 3");
     }
@@ -141,17 +137,16 @@ class SimulationTest {
 
   private static long trace(long seed) throws Exception {
     try (Simulation simulation = new Simulation(seed)) {
-      return simulation.run(
-          () -> {
-            Random random = new Random();
-            ScheduledExecutorService pool = Executors.newScheduledThreadPool(3, Thread::new);
-            for (int i = 0; i < 100; i++) {
-              pool.schedule(
-                  () -> simulation.trace("drew " + random.nextInt()), i, TimeUnit.MILLISECONDS);
-            }
-            Thread.sleep(1000);
-            return simulation.runHash();
-          });
+      return simulation.run(() -> {
+        Random random = new Random();
+        ScheduledExecutorService pool = Executors.newScheduledThreadPool(3, Thread::new);
+        for (int i = 0; i < 100; i++) {
+          pool.schedule(
+              () -> simulation.trace("drew " + random.nextInt()), i, TimeUnit.MILLISECONDS);
+        }
+        Thread.sleep(1000);
+        return simulation.runHash();
+      });
     }
   }
 
@@ -187,6 +182,26 @@ class SimulationTest {
           .rootCause()
           .isInstanceOf(NotSimulatedError.class)
           .hasMessageContaining(method);
+    }
+  }
+
+  @Test
+  void shouldNotLetVirtualThreadsIn() {
+    assertRefused("startVirtualThread", () -> Thread.startVirtualThread(() -> {}));
+    assertRefused("OfVirtual.start", () -> Thread.ofVirtual().start(() -> {}));
+    assertRefused("newVirtualThreadPerTaskExecutor", Executors::newVirtualThreadPerTaskExecutor);
+  }
+
+  @Test
+  void shouldSleepForADurationInSimulatedTime() throws Exception {
+    try (Simulation simulation = new Simulation(1)) {
+      Callable<Instant> sleep =
+          () -> {
+            Thread.sleep(Duration.ofHours(1));
+            return Instant.now();
+          };
+
+      assertThat(simulation.run(sleep)).isEqualTo("2023-11-14T23:13:20Z");
     }
   }
 
@@ -237,15 +252,14 @@ class SimulationTest {
   void shouldWaitForFuturesOfAnyType() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       String result =
-          simulation.run(
-              () -> {
-                ScheduledFuture<String> timer =
-                    Executors.newScheduledThreadPool(1).schedule(() -> "done", 1, TimeUnit.HOURS);
-                FutureTask<String> task = new FutureTask<>(() -> timer.get(2, TimeUnit.HOURS));
-                new Thread(task).start();
-                Callable<String> reference = task::get;
-                return reference.call();
-              });
+          simulation.run(() -> {
+            ScheduledFuture<String> timer =
+                Executors.newScheduledThreadPool(1).schedule(() -> "done", 1, TimeUnit.HOURS);
+            FutureTask<String> task = new FutureTask<>(() -> timer.get(2, TimeUnit.HOURS));
+            new Thread(task).start();
+            Callable<String> reference = task::get;
+            return reference.call();
+          });
 
       assertThat(result).isEqualTo("done");
     }
@@ -266,13 +280,11 @@ class SimulationTest {
   @Test
   void shouldNotStartThreadsOfOtherTypes() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
-      assertThatThrownBy(
-              () ->
-                  simulation.run(
-                      () -> {
-                        new Worker().start();
-                        return null;
-                      }))
+      assertThatThrownBy(() ->
+              simulation.run(() -> {
+                new Worker().start();
+                return null;
+              }))
           .rootCause()
           .isInstanceOf(NotSimulatedError.class);
     }
@@ -281,18 +293,16 @@ class SimulationTest {
   @Test
   void shouldFailWithWhatAnEventThrows() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
-      assertThatThrownBy(
-              () ->
-                  simulation.run(
-                      () -> {
-                        simulation.at(
-                            1,
-                            () -> {
-                              throw new IllegalArgumentException("broken");
-                            });
-                        simulation.sleep(Duration.ofSeconds(1));
-                        return null;
-                      }))
+      assertThatThrownBy(() ->
+              simulation.run(() -> {
+                simulation.at(
+                    1,
+                    () -> {
+                      throw new IllegalArgumentException("broken");
+                    });
+                simulation.sleep(Duration.ofSeconds(1));
+                return null;
+              }))
           .hasRootCauseMessage("broken");
     }
   }
@@ -309,22 +319,21 @@ class SimulationTest {
   void shouldDropWhatAKilledMachineWasDoing() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       List<String> seen =
-          simulation.run(
-              () -> {
-                List<String> done = new ArrayList<>();
-                Machine machine = new Machine(simulation, "m", 1, thread -> 1_000_000);
-                machine.execute(
-                    "worker",
-                    () -> {
-                      done.add("begun");
-                      simulation.sleep(Duration.ofSeconds(2));
-                      done.add("ended");
-                    });
-                simulation.sleep(Duration.ofSeconds(1));
-                machine.kill();
-                simulation.sleep(Duration.ofSeconds(9));
-                return done;
-              });
+          simulation.run(() -> {
+            List<String> done = new ArrayList<>();
+            Machine machine = new Machine(simulation, "m", 1, thread -> 1_000_000);
+            machine.execute(
+                "worker",
+                () -> {
+                  done.add("begun");
+                  simulation.sleep(Duration.ofSeconds(2));
+                  done.add("ended");
+                });
+            simulation.sleep(Duration.ofSeconds(1));
+            machine.kill();
+            simulation.sleep(Duration.ofSeconds(9));
+            return done;
+          });
 
       assertThat(seen).containsExactly("begun");
     }
@@ -333,17 +342,16 @@ class SimulationTest {
   /** How many of a machine's tasks of a millisecond end within a second, and how busy it was. */
   private static double[] tasksPerSecond(Consumer<Machine> condition) throws Exception {
     try (Simulation simulation = new Simulation(1)) {
-      return simulation.run(
-          () -> {
-            Machine machine = new Machine(simulation, "m", 1, thread -> 1_000_000);
-            condition.accept(machine);
-            AtomicInteger done = new AtomicInteger();
-            for (int i = 0; i < 5_000; i++) {
-              machine.execute("worker", done::incrementAndGet);
-            }
-            simulation.sleep(Duration.ofSeconds(1));
-            return new double[] {done.get(), machine.utilisation()};
-          });
+      return simulation.run(() -> {
+        Machine machine = new Machine(simulation, "m", 1, thread -> 1_000_000);
+        condition.accept(machine);
+        AtomicInteger done = new AtomicInteger();
+        for (int i = 0; i < 5_000; i++) {
+          machine.execute("worker", done::incrementAndGet);
+        }
+        simulation.sleep(Duration.ofSeconds(1));
+        return new double[] {done.get(), machine.utilisation()};
+      });
     }
   }
 
@@ -363,14 +371,13 @@ class SimulationTest {
   void shouldHoldUpEvenAShortTaskWhileACompetingProcessHasTheCore() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       long ranAtNanos =
-          simulation.run(
-              () -> {
-                Machine machine = new Machine(simulation, "m", 1, thread -> 1_000);
-                machine.contention(0.8);
-                CompletableFuture<Long> ranAt = new CompletableFuture<>();
-                machine.execute("worker", () -> ranAt.complete(simulation.now()));
-                return ranAt.join();
-              });
+          simulation.run(() -> {
+            Machine machine = new Machine(simulation, "m", 1, thread -> 1_000);
+            machine.contention(0.8);
+            CompletableFuture<Long> ranAt = new CompletableFuture<>();
+            machine.execute("worker", () -> ranAt.complete(simulation.now()));
+            return ranAt.join();
+          });
 
       assertThat(ranAtNanos).isBetween(8_000_000L, 8_002_000L);
     }

@@ -71,16 +71,12 @@ record SenderRules(SwitchInfo sw) {
     TYPES_WITH_ADDRESSES.forEach(
         type -> rules.add(stop(Level.DROP_IP, Match.of(Field.ETH_TYPE.is(type)), FORGED)));
     Stream.of(ROUTER_ADVERTISEMENT, SOLICITATION, ADVERTISEMENT, REDIRECT)
-        .forEach(
-            type ->
-                rules.add(
-                    stop(
-                        Level.DROP_DISCOVERY, discovery(Match.of(MatchField.IPV6), type), FORGED)));
-    PROBE_TYPES.forEach(
-        type ->
+        .forEach(type ->
             rules.add(
-                pass(
-                    Level.PASS_DISCOVERY, Match.of(Field.ETH_TYPE.is(type), MatchField.UNTAGGED))));
+                stop(Level.DROP_DISCOVERY, discovery(Match.of(MatchField.IPV6), type), FORGED)));
+    PROBE_TYPES.forEach(type ->
+        rules.add(
+            pass(Level.PASS_DISCOVERY, Match.of(Field.ETH_TYPE.is(type), MatchField.UNTAGGED))));
     rules.add(trust(PortNumbers.CONTROLLER));
     return rules;
   }
@@ -98,14 +94,13 @@ record SenderRules(SwitchInfo sw) {
     if (senders.isEmpty()) {
       rules.add(learn(atPort));
     } else if (senders.stream().anyMatch(Sender::isSurelyAHost)) {
-      PROBE_TYPES.forEach(
-          type ->
-              rules.add(
-                  rule(
-                          Level.TRUST,
-                          atPort.and(Field.ETH_TYPE.is(type)),
-                          Purpose.plumbing("probes with which a host could fake a link"))
-                      .build()));
+      PROBE_TYPES.forEach(type ->
+          rules.add(
+              rule(
+                      Level.TRUST,
+                      atPort.and(Field.ETH_TYPE.is(type)),
+                      Purpose.plumbing("probes with which a host could fake a link"))
+                  .build()));
     }
     return rules;
   }
@@ -176,18 +171,15 @@ record SenderRules(SwitchInfo sw) {
           discovery(from, SOLICITATION)
               .and(Field.IP_SRC.is(address), Field.IPV6_ND_SLL.is(option)));
       sender.addresses().stream()
-          .filter(
-              source ->
-                  source.equals(address)
-                      || (!source.isV4() && source.address().isLinkLocalAddress()))
-          .forEach(
-              source ->
-                  matches.add(
-                      discovery(from, ADVERTISEMENT)
-                          .and(
-                              Field.IP_SRC.is(source),
-                              Field.IPV6_ND_TARGET.is(address),
-                              Field.IPV6_ND_TLL.is(option))));
+          .filter(source ->
+              source.equals(address) || (!source.isV4() && source.address().isLinkLocalAddress()))
+          .forEach(source ->
+              matches.add(
+                  discovery(from, ADVERTISEMENT)
+                      .and(
+                          Field.IP_SRC.is(source),
+                          Field.IPV6_ND_TARGET.is(address),
+                          Field.IPV6_ND_TLL.is(option))));
     }
     return matches;
   }
@@ -230,10 +222,6 @@ record SenderRules(SwitchInfo sw) {
         .build();
   }
 
-  /**
-   * A frame with metadata has been checked before, and has returned from another table or from the
-   * controller.
-   */
   /** Returns whether a rule shows the controller a sender that the port may still learn. */
   static boolean learns(FlowRule rule) {
     return rule.priority() == priorityOf(Level.LEARN);
@@ -243,6 +231,10 @@ record SenderRules(SwitchInfo sw) {
     return TableLayout.PORT_SECURITY_PRIORITY + 2 * level.ordinal();
   }
 
+  /**
+   * Starts a rule for frames without metadata. A frame with metadata has been checked before, and
+   * has returned from another table or from the controller.
+   */
   private FlowRule.Builder rule(Level level, Match match, Purpose purpose) {
     return DesiredRules.rule(
         sw,

@@ -92,12 +92,11 @@ final class AppThread {
     this.nanoTime = time.nanoTime();
     this.worker =
         time.threads()
-            .apply(
-                task -> {
-                  Thread thread = Async.daemon("app-" + app.name, task);
-                  threadId = thread.getId();
-                  return thread;
-                });
+            .apply(task -> {
+              Thread thread = Async.daemon("app-" + app.name, task);
+              threadId = thread.threadId();
+              return thread;
+            });
   }
 
   /** Returns whether the caller runs on this thread. */
@@ -222,28 +221,24 @@ final class AppThread {
    */
   NetworkView.Subscription subscribe(NetworkView view, NetworkListener listener) {
     Set<PartitionId> partitionsWithDroppedEvents = ConcurrentHashMap.newKeySet();
-    return view.subscribe(
-        (partition, index, event) -> {
-          // After a dropped event, later ones are dropped too, because the listener will read the
-          // view again.
-          if (!partitionsWithDroppedEvents.contains(partition) && eventPermits.tryAcquire()) {
-            execute(
-                () -> {
-                  eventPermits.release();
-                  listener.onEvent(partition, index, event);
-                });
-            return;
-          }
-          app.missedEvents.increment();
-          if (partitionsWithDroppedEvents.add(partition)) {
-            execute(
-                () -> {
-                  partitionsWithDroppedEvents.remove(
-                      partition); // first, so that no later event is dropped
-                  listener.onEvent(partition, 0, new NetworkEvent.PartitionRestored(partition));
-                });
-          }
+    return view.subscribe((partition, index, event) -> {
+      // After a dropped event, later ones are dropped too, because the listener will read the
+      // view again.
+      if (!partitionsWithDroppedEvents.contains(partition) && eventPermits.tryAcquire()) {
+        execute(() -> {
+          eventPermits.release();
+          listener.onEvent(partition, index, event);
         });
+        return;
+      }
+      app.missedEvents.increment();
+      if (partitionsWithDroppedEvents.add(partition)) {
+        execute(() -> {
+          partitionsWithDroppedEvents.remove(partition); // first, so that no later event is dropped
+          listener.onEvent(partition, 0, new NetworkEvent.PartitionRestored(partition));
+        });
+      }
+    });
   }
 
   /**
@@ -274,10 +269,8 @@ final class AppThread {
    */
   void every(Duration period, Runnable task) {
     long nanos = period.toNanos();
-    scheduleIfRoom(
-        () ->
-            worker.scheduleWithFixedDelay(
-                () -> runTimed(task), nanos, nanos, TimeUnit.NANOSECONDS));
+    scheduleIfRoom(() ->
+        worker.scheduleWithFixedDelay(() -> runTimed(task), nanos, nanos, TimeUnit.NANOSECONDS));
   }
 
   private void scheduleIfRoom(Runnable scheduling) {
@@ -341,11 +334,10 @@ final class AppThread {
   /** Queues an event for the app. If too many are queued, it is counted as missed. */
   void executeEvent(Runnable delivery) {
     if (eventPermits.tryAcquire()) {
-      execute(
-          () -> {
-            eventPermits.release();
-            delivery.run();
-          });
+      execute(() -> {
+        eventPermits.release();
+        delivery.run();
+      });
     } else {
       app.missedEvents.increment();
     }

@@ -18,7 +18,7 @@ class DoctorTest {
   private static final Path SCRIPT =
       Path.of("../server/src/main/resources/io/vantage/server/doctor.sh");
   private static final List<String> TOOLS =
-      List.of("awk", "bash", "grep", "head", "id", "nproc", "sed", "timeout");
+      List.of("awk", "bash", "grep", "head", "id", "nproc", "sed", "sort", "timeout");
 
   @TempDir private Path programs;
 
@@ -49,7 +49,7 @@ class DoctorTest {
   void shouldSayWhatToInstall() throws IOException {
     for (String thing : Set.of("Java", "JDK", "Maven")) {
       assertThat(finding(thing).path("state").asText()).as(thing).isEqualTo("bad");
-      assertThat(finding(thing).path("remedy").asText()).contains("apt-get install ");
+      assertThat(finding(thing).path("remedy").asText()).contains("scripts/install build");
     }
     assertThat(finding("Open vSwitch").path("state").asText()).isEqualTo("limited");
   }
@@ -59,7 +59,17 @@ class DoctorTest {
     install("java", "echo 'java full version \"1.8.0_402-b06\"'");
     assertThat(finding("Java").path("state").asText()).isEqualTo("bad");
     install("java", "echo 'openjdk full version \"21.0.2+13\"'");
+    assertThat(finding("Java").path("state").asText()).isEqualTo("bad");
+    install("java", "echo 'openjdk full version \"25+36\"'");
     assertThat(finding("Java").path("state").asText()).isEqualTo("good");
+  }
+
+  @Test
+  void shouldTellAnOldMavenFromANewOne() throws IOException {
+    install("mvn", "echo 'Apache Maven 3.9.9'");
+    assertThat(finding("Maven").path("state").asText()).isEqualTo("bad");
+    install("mvn", "echo 'Apache Maven 3.10.3 (4234abd)'");
+    assertThat(finding("Maven").path("state").asText()).isEqualTo("good");
   }
 
   /** As after 'vantage run --http 8282': no replica answers where it usually does. */
