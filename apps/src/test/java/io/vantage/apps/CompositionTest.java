@@ -107,9 +107,8 @@ class CompositionTest {
               MatchText.parse(words[1], TargetSwitch.ANY),
               (packet, from) -> decide(words[2], packet, from));
         } else if (words[0].equals("unmatched")) {
-          context.onPacketIn(
-              (packet, from) ->
-                  new PacketFields(packet).meets(MatchField.UDP) && decide(words[1], packet, from));
+          context.onPacketIn((packet, from) ->
+              new PacketFields(packet).meets(MatchField.UDP) && decide(words[1], packet, from));
         } else if (words[0].equals("meter")) {
           var unused =
               context.putMeter(
@@ -129,11 +128,10 @@ class CompositionTest {
           var unused =
               context
                   .addFlows(List.of(label.apply(RuleText.parse(SWITCH, line)).build()))
-                  .exceptionally(
-                      error -> {
-                        errors.add(error.getMessage());
-                        return List.of();
-                      });
+                  .exceptionally(error -> {
+                    errors.add(error.getMessage());
+                    return List.of();
+                  });
         }
       }
     }
@@ -426,11 +424,10 @@ class CompositionTest {
     start("m", denial);
     hosts.forEach(host -> host.received().clear());
     AtomicInteger sent = new AtomicInteger();
-    fabric.afterEachRule(
-        () -> {
-          sent.incrementAndGet();
-          List.of(7, 8).forEach(port -> fabric.datapath(1).receive(1, Frame.of(datagram(port))));
-        });
+    fabric.afterEachRule(() -> {
+      sent.incrementAndGet();
+      List.of(7, 8).forEach(port -> fabric.datapath(1).receive(1, Frame.of(datagram(port))));
+    });
 
     for (String name : List.of("a", "z")) {
       for (String line :
@@ -522,22 +519,21 @@ class CompositionTest {
       handled.clear();
       List<Integer> left = send(port);
       List<String> effects = new ArrayList<>();
-      apps.forEach(
-          (name, lines) -> {
-            List<Line> matching =
-                lines.stream()
-                    .filter(line -> line.match.equals("udp") || line.match.endsWith("=" + port))
-                    .toList();
-            Optional<Line> deciding =
-                matching.stream().filter(line -> !line.effect.equals("handle pass")).findFirst();
-            deciding.ifPresent(line -> effects.add(line.effect));
-            assertThat(handled.count(name))
-                .as("calls of %s in %s", name, apps)
-                .isEqualTo(matching.stream().limit(1).filter(Line::isHandler).count());
-            assertThat(counted(name) - before.get(name))
-                .as("counters of %s in %s", name, apps)
-                .isEqualTo(deciding.filter(line -> !line.isHandler()).stream().count());
-          });
+      apps.forEach((name, lines) -> {
+        List<Line> matching =
+            lines.stream()
+                .filter(line -> line.match.equals("udp") || line.match.endsWith("=" + port))
+                .toList();
+        Optional<Line> deciding =
+            matching.stream().filter(line -> !line.effect.equals("handle pass")).findFirst();
+        deciding.ifPresent(line -> effects.add(line.effect));
+        assertThat(handled.count(name))
+            .as("calls of %s in %s", name, apps)
+            .isEqualTo(matching.stream().limit(1).filter(Line::isHandler).count());
+        assertThat(counted(name) - before.get(name))
+            .as("counters of %s in %s", name, apps)
+            .isEqualTo(deciding.filter(line -> !line.isHandler()).stream().count());
+      });
       Stream<Integer> copies = effects.stream().filter("output:5,allow"::equals).map(copy -> 5);
       int winner =
           effects.stream()

@@ -293,11 +293,10 @@ final class RandomNetwork implements AutoCloseable {
     }
     fabric.advance(Duration.ofSeconds(5));
     return receivers.stream()
-        .flatMap(
-            host ->
-                host.received().stream()
-                    .filter(frame -> new PacketFields(0, 0, frame).meets(MatchField.UDP))
-                    .map(frame -> host.mac() + " gets " + HexFormat.of().formatHex(frame)))
+        .flatMap(host ->
+            host.received().stream()
+                .filter(frame -> new PacketFields(0, 0, frame).meets(MatchField.UDP))
+                .map(frame -> host.mac() + " gets " + HexFormat.of().formatHex(frame)))
         .sorted()
         .toList();
   }

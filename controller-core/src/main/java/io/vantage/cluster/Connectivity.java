@@ -75,10 +75,9 @@ public record Connectivity(List<ReplicaId> running, List<Cut> cuts) {
     return !cuts.isEmpty()
         && running.stream()
             .filter(leader -> !leader.equals(replica))
-            .noneMatch(
-                leader ->
-                    2 * linkedWith(leader).stream().filter(id -> !id.equals(replica)).count()
-                        > members);
+            .noneMatch(leader ->
+                2 * linkedWith(leader).stream().filter(id -> !id.equals(replica)).count()
+                    > members);
   }
 
   private List<ReplicaId> linkedWith(ReplicaId id) {

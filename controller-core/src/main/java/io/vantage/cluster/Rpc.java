@@ -129,15 +129,13 @@ public record Rpc<Q, R>(String subject, WireFormat<Q> requestFormat, WireFormat<
     List<ReplicaId> others = cluster.others();
     for (ReplicaId id : others) {
       call(cluster.messaging(), id, request, timeout)
-          .whenComplete(
-              (response, error) -> {
-                hasResponded.put(id, error == null);
-                int responses = 1 + Collections.frequency(hasResponded.values(), true);
-                if (2 * responses > cluster.members().size()
-                    || hasResponded.size() == others.size()) {
-                  done.complete(Map.copyOf(hasResponded));
-                }
-              });
+          .whenComplete((response, error) -> {
+            hasResponded.put(id, error == null);
+            int responses = 1 + Collections.frequency(hasResponded.values(), true);
+            if (2 * responses > cluster.members().size() || hasResponded.size() == others.size()) {
+              done.complete(Map.copyOf(hasResponded));
+            }
+          });
     }
     return others.isEmpty() ? CompletableFuture.completedFuture(Map.of()) : done;
   }

@@ -46,14 +46,13 @@ public final class Async {
       if (!room.tryAcquire()) {
         throw new RejectedExecutionException(maxWaiting + " tasks already wait for " + name);
       }
-      pool.execute(
-          () -> {
-            try {
-              task.run();
-            } finally {
-              room.release();
-            }
-          });
+      pool.execute(() -> {
+        try {
+          task.run();
+        } finally {
+          room.release();
+        }
+      });
     };
   }
 
@@ -92,12 +91,11 @@ public final class Async {
       Collection<K> keys, Function<K, CompletableFuture<V>> request) {
     Map<K, CompletableFuture<V>> pending = Maps.toMap(keys, request::apply);
     return allOf(pending.values())
-        .handle(
-            (all, anyError) ->
-                new TreeMap<>(
-                    Maps.transformValues(
-                        Maps.filterValues(pending, each -> !each.isCompletedExceptionally()),
-                        CompletableFuture::join)));
+        .handle((all, anyError) ->
+            new TreeMap<>(
+                Maps.transformValues(
+                    Maps.filterValues(pending, each -> !each.isCompletedExceptionally()),
+                    CompletableFuture::join)));
   }
 
   /** Returns a future that completes after a delay. What depends on it must not block. */

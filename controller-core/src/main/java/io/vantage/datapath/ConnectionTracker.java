@@ -116,11 +116,10 @@ final class ConnectionTracker {
             .findFirst()
             .filter(reply -> connections.size() < 2 * MAX_CONNECTIONS)
             .map(reply -> new Connection(key, reply));
-    opened.ifPresent(
-        connection -> {
-          connections.put(connection.original, connection);
-          connections.put(connection.reply, connection);
-        });
+    opened.ifPresent(connection -> {
+      connections.put(connection.original, connection);
+      connections.put(connection.reply, connection);
+    });
     return opened;
   }
 

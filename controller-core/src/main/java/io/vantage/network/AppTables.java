@@ -96,12 +96,11 @@ public final class AppTables {
             own -> claims.values().stream().anyMatch(other -> other.number > own.getValue().number))
         .filter(own -> !hasRules(view, own.getKey()))
         .findFirst()
-        .map(
-            own ->
-                new NetworkCommand.ReplaceConfiguration(
-                    KEY_PREFIX + own.getKey(),
-                    own.getValue().text(),
-                    Optional.of(newest(claims, app))));
+        .map(own ->
+            new NetworkCommand.ReplaceConfiguration(
+                KEY_PREFIX + own.getKey(),
+                own.getValue().text(),
+                Optional.of(newest(claims, app))));
   }
 
   private static String newest(Map<Integer, Claim> claims, String app) {
@@ -114,11 +113,10 @@ public final class AppTables {
     return of(network.view(), app)
         .filter(table -> AppStage.yields(table) == yields)
         .map(CompletableFuture::completedFuture)
-        .orElseGet(
-            () ->
-                network
-                    .change(() -> claimCommand(network.view(), app, yields, runs))
-                    .thenCompose(done -> take(network, app, yields, runs)));
+        .orElseGet(() ->
+            network
+                .change(() -> claimCommand(network.view(), app, yields, runs))
+                .thenCompose(done -> take(network, app, yields, runs)));
   }
 
   /** Another app may be faster, so the command may have no effect. */
@@ -138,11 +136,10 @@ public final class AppTables {
     String claim = newest(claims, app);
     Optional<Integer> free =
         of(view, app)
-            .or(
-                () ->
-                    fitting.stream()
-                        .filter(table -> !claims.containsKey(table) && !hasRules(view, table))
-                        .findFirst());
+            .or(() ->
+                fitting.stream()
+                    .filter(table -> !claims.containsKey(table) && !hasRules(view, table))
+                    .findFirst());
     if (free.isPresent()) {
       return new NetworkCommand.InitializeConfiguration(KEY_PREFIX + free.get(), claim);
     }
@@ -152,28 +149,24 @@ public final class AppTables {
         .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Claim::number)))
         .filter(old -> !runs.test(old.getValue().app) && !hasRules(view, old.getKey()))
         .findFirst()
-        .map(
-            old ->
-                new NetworkCommand.ReplaceConfiguration(
-                    KEY_PREFIX + old.getKey(), old.getValue().text(), Optional.of(claim)))
-        .orElseThrow(
-            () ->
-                new CommandRejectedException(
-                    "no flow table is free for %s, because %d apps run or have rules. Stop one of them, or remove its rules: %s"
-                        .formatted(
-                            app,
-                            fitting.size(),
-                            String.join(", ", Maps.transformValues(rivals, Claim::app).values()))));
+        .map(old ->
+            new NetworkCommand.ReplaceConfiguration(
+                KEY_PREFIX + old.getKey(), old.getValue().text(), Optional.of(claim)))
+        .orElseThrow(() ->
+            new CommandRejectedException(
+                "no flow table is free for %s, because %d apps run or have rules. Stop one of them, or remove its rules: %s"
+                    .formatted(
+                        app,
+                        fitting.size(),
+                        String.join(", ", Maps.transformValues(rivals, Claim::app).values()))));
   }
 
   /** Returns whether any switch has a stored rule in a table, apart from its table-miss rule. */
   private static boolean hasRules(NetworkView view, int table) {
     return view.assignments().keySet().stream()
-        .anyMatch(
-            dpid ->
-                !view.flows(
-                        dpid, entry -> entry.rule().table() == table && !entry.rule().isTableMiss())
-                    .isEmpty());
+        .anyMatch(dpid ->
+            !view.flows(dpid, entry -> entry.rule().table() == table && !entry.rule().isTableMiss())
+                .isEmpty());
   }
 
   /** Returns whether an app means its own table by this number. */

@@ -61,10 +61,9 @@ public record DrainState(List<ReplicaId> drained, List<FormerLeader> formerLeade
 
   public DrainState forget(NetworkCommand.ForgetFormerLeader command) {
     List<FormerLeader> leaders = new ArrayList<>(formerLeaders);
-    leaders.removeIf(
-        each ->
-            each.partition.equals(command.partition())
-                && !(command.unlessDrained() && drained.contains(each.replica)));
+    leaders.removeIf(each ->
+        each.partition.equals(command.partition())
+            && !(command.unlessDrained() && drained.contains(each.replica)));
     return new DrainState(drained, leaders);
   }
 }

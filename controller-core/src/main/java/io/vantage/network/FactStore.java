@@ -48,12 +48,11 @@ public final class FactStore {
   public static Set<String> unreadable(NetworkView view, Class<? extends Record> type) {
     Set<String> publishers = new TreeSet<>();
     view.states(APP, COLLECTION)
-        .forEach(
-            (key, entry) -> {
-              if (hasType(entry, type) && decode(entry, type).isEmpty()) {
-                publishers.add(publisher(key));
-              }
-            });
+        .forEach((key, entry) -> {
+          if (hasType(entry, type) && decode(entry, type).isEmpty()) {
+            publishers.add(publisher(key));
+          }
+        });
     return publishers;
   }
 

@@ -39,9 +39,8 @@ public record Masters(Cluster cluster, NetworkView view) {
       DatapathId dpid, Rpc<Q, R> rpc, Q request, Duration timeout) {
     return of(dpid)
         .map(master -> rpc.call(cluster.messaging(), master, request, timeout))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new SwitchGoneException("switch " + dpid + " has no master")));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new SwitchGoneException("switch " + dpid + " has no master")));
   }
 }

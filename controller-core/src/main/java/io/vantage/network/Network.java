@@ -66,10 +66,9 @@ public interface Network {
     }
     return submitted
         .thenCompose(receipt -> await(receipt, VIEW_TIMEOUT).thenApply(done -> receipt))
-        .exceptionallyCompose(
-            error ->
-                Throwables.getRootCause(error) instanceof StaleVersionException stale
-                    ? await(stale.rejectedAt(), VIEW_TIMEOUT).thenCompose(done -> change(command))
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            Throwables.getRootCause(error) instanceof StaleVersionException stale
+                ? await(stale.rejectedAt(), VIEW_TIMEOUT).thenCompose(done -> change(command))
+                : CompletableFuture.failedFuture(error));
   }
 }

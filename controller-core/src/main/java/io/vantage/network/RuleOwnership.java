@@ -27,16 +27,14 @@ public final class RuleOwnership {
       FlowRule rule, Map<FlowKey, FlowEntry> stored, Collection<String> apps) {
     if (!AppStage.isOwn(rule.table()) && apps.stream().anyMatch(app -> !app.equals(rule.owner()))) {
       stored.values().stream()
-          .filter(
-              entry ->
-                  entry.state() != FlowState.PENDING_REMOVE
-                      && apps.contains(entry.rule().owner())
-                      && clash(rule, entry.rule()))
+          .filter(entry ->
+              entry.state() != FlowState.PENDING_REMOVE
+                  && apps.contains(entry.rule().owner())
+                  && clash(rule, entry.rule()))
           .min(Comparator.comparingLong(FlowEntry::revision))
-          .ifPresent(
-              other -> {
-                throw new CommandRejectedException(explainClash(rule, other.rule()));
-              });
+          .ifPresent(other -> {
+            throw new CommandRejectedException(explainClash(rule, other.rule()));
+          });
     }
     FlowEntry old = stored.get(rule.key());
     if (old != null
@@ -76,10 +74,9 @@ public final class RuleOwnership {
   public static void requireOwnGroup(NetworkView view, DatapathId dpid, int id, String owner) {
     view.groups(dpid).stream()
         .filter(entry -> entry.group().id() == id && entry.state() != FlowState.PENDING_REMOVE)
-        .forEach(
-            entry ->
-                requireOwner(
-                    owner, entry.group().owner(), "the group " + Integer.toUnsignedString(id)));
+        .forEach(entry ->
+            requireOwner(
+                owner, entry.group().owner(), "the group " + Integer.toUnsignedString(id)));
   }
 
   /** Throws a {@link CommandRejectedException} if a meter exists, and has another owner. */

@@ -28,12 +28,11 @@ public final class SharedPorts {
     recorded = new StateMap(network, StateKey.CORE, MAP);
     network
         .view()
-        .subscribe(
-            (partition, index, event) -> {
-              if (isChangedBy(event)) {
-                ports = Suppliers.memoize(this::read);
-              }
-            });
+        .subscribe((partition, index, event) -> {
+          if (isChangedBy(event)) {
+            ports = Suppliers.memoize(this::read);
+          }
+        });
   }
 
   public static boolean isChangedBy(NetworkEvent event) {

@@ -60,11 +60,10 @@ public record StateMap(Network network, String app, String name) {
     return network
         .submit(command)
         .thenCompose(receipt -> awaitVisible(receipt, Optional.of(receipt)))
-        .exceptionallyCompose(
-            failure ->
-                Throwables.getRootCause(failure) instanceof StaleVersionException stale
-                    ? awaitVisible(stale.rejectedAt(), Optional.empty())
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Throwables.getRootCause(failure) instanceof StaleVersionException stale
+                ? awaitVisible(stale.rejectedAt(), Optional.empty())
+                : CompletableFuture.failedFuture(failure));
   }
 
   private CompletableFuture<Optional<Receipt>> awaitVisible(

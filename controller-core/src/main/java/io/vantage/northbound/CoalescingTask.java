@@ -60,12 +60,11 @@ public final class CoalescingTask {
 
   /** Requests a run after each network event that matches. */
   public void runOn(Predicate<NetworkEvent> isRelevant) {
-    context.onEvent(
-        (partition, index, event) -> {
-          if (isRelevant.test(event)) {
-            request();
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      if (isRelevant.test(event)) {
+        request();
+      }
+    });
   }
 
   /** Returns whether switches, ports, links or hosts may have changed. */

@@ -68,14 +68,13 @@ public final class FactPublisher implements Recomputation {
       CompletableFuture<Boolean> commit = context.publish(desired.get().get().toList());
       isCommitting = true;
       var unused =
-          commit.whenComplete(
-              (hasChanged, error) -> {
-                isOutdated.compareAndSet(false, error != null || hasChanged);
-                isCommitting = false;
-                if (error == null && isOutdated.get()) {
-                  task.request();
-                }
-              });
+          commit.whenComplete((hasChanged, error) -> {
+            isOutdated.compareAndSet(false, error != null || hasChanged);
+            isCommitting = false;
+            if (error == null && isOutdated.get()) {
+              task.request();
+            }
+          });
     }
   }
 }

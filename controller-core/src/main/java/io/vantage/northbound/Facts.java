@@ -22,12 +22,11 @@ public final class Facts<F extends Record> implements Input {
   public Facts(InternalContext context, Class<F> type) {
     this.view = context.network();
     this.type = type;
-    context.onEvent(
-        (partition, index, event) -> {
-          if (isChangedBy(event)) {
-            forget();
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      if (isChangedBy(event)) {
+        forget();
+      }
+    });
     forget();
   }
 
@@ -56,13 +55,12 @@ public final class Facts<F extends Record> implements Input {
    */
   public Input affecting(BiConsumer<F, Recomputation> scope) {
     Input changes =
-        Input.events(
-            (event, rules) -> {
-              if (isChangedBy(event)) {
-                FactStore.changedBy(event, type)
-                    .ifPresentOrElse(fact -> scope.accept(fact, rules), rules::request);
-              }
-            });
+        Input.events((event, rules) -> {
+          if (isChangedBy(event)) {
+            FactStore.changedBy(event, type)
+                .ifPresentOrElse(fact -> scope.accept(fact, rules), rules::request);
+          }
+        });
     return (context, rules) -> {
       rules.holdWhile(() -> isIncomplete.get());
       changes.watch(context, rules);

@@ -19,10 +19,8 @@ public interface Input {
 
   /** All switches, ports and links. A change affects all rules. */
   Input WIRING =
-      events(
-          event ->
-              CoalescingTask.isTopologyChange(event)
-                  && !(event instanceof NetworkEvent.HostChanged));
+      events(event ->
+          CoalescingTask.isTopologyChange(event) && !(event instanceof NetworkEvent.HostChanged));
 
   /** The ports of a switch, and their links. A change affects the rules of that switch. */
   Input PORTS = events((event, rules) -> event.switchesWithChangedPorts().forEach(rules::request));
@@ -32,26 +30,24 @@ public interface Input {
 
   /** A host. A change affects the rules for that host. */
   Input HOSTS =
-      events(
-          (event, rules) -> {
-            if (event instanceof NetworkEvent.HostChanged changed) {
-              rules.request(HostKey.of(changed.host()));
-            }
-          });
+      events((event, rules) -> {
+        if (event instanceof NetworkEvent.HostChanged changed) {
+          rules.request(HostKey.of(changed.host()));
+        }
+      });
 
   /** The state of a host's port. A change affects the rules for that host. */
   Input PORTS_OF_HOSTS =
       (context, rules) ->
-          context.onEvent(
-              (partition, index, event) -> {
-                if (event instanceof NetworkEvent.PortChanged changed) {
-                  context
-                      .network()
-                      .topology()
-                      .hostsAt(changed.port().connectPoint())
-                      .forEach(host -> rules.request(HostKey.of(host)));
-                }
-              });
+          context.onEvent((partition, index, event) -> {
+            if (event instanceof NetworkEvent.PortChanged changed) {
+              context
+                  .network()
+                  .topology()
+                  .hostsAt(changed.port().connectPoint())
+                  .forEach(host -> rules.request(HostKey.of(host)));
+            }
+          });
 
   /**
    * Starts to report the changes of this input, until the app stops.
@@ -62,12 +58,11 @@ public interface Input {
 
   /** Returns an input whose events affect all rules. */
   static Input events(Predicate<NetworkEvent> isRelevant) {
-    return events(
-        (event, rules) -> {
-          if (isRelevant.test(event)) {
-            rules.request();
-          }
-        });
+    return events((event, rules) -> {
+      if (isRelevant.test(event)) {
+        rules.request();
+      }
+    });
   }
 
   /** Returns an input that finds the affected rules for each event. It must not block. */

@@ -77,20 +77,19 @@ public record OwnRules(InternalContext context) {
   public <T> Function<DatapathId, T> cache(
       Predicate<FlowRule> isRead, Function<DatapathId, T> compute) {
     Map<DatapathId, T> values = new ConcurrentHashMap<>();
-    context.onEvent(
-        (partition, index, event) -> {
-          changedBy(event)
-              .map(FlowEntry::rule)
-              .filter(isRead)
-              .ifPresent(rule -> values.remove(rule.dpid()));
-          if (event instanceof NetworkEvent.PortChanged changed) {
-            values.remove(changed.port().dpid());
-          } else if (event instanceof NetworkEvent.SwitchChanged
-              || event instanceof NetworkEvent.PartitionRestored
-              || event instanceof NetworkEvent.MoveEnded) {
-            values.clear();
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      changedBy(event)
+          .map(FlowEntry::rule)
+          .filter(isRead)
+          .ifPresent(rule -> values.remove(rule.dpid()));
+      if (event instanceof NetworkEvent.PortChanged changed) {
+        values.remove(changed.port().dpid());
+      } else if (event instanceof NetworkEvent.SwitchChanged
+          || event instanceof NetworkEvent.PartitionRestored
+          || event instanceof NetworkEvent.MoveEnded) {
+        values.clear();
+      }
+    });
     return dpid -> values.computeIfAbsent(dpid, compute);
   }
 }

@@ -71,13 +71,10 @@ public record RuleChanges(DesiredRules missing, DesiredRules stale) {
         .thenCompose(done -> context.addFlows(missing.rules()))
         .thenCompose(
             done -> context.removeFlows(stale.rules().stream().map(FlowRule::key).toList()))
-        .thenCompose(
-            done ->
-                all(
-                    stale.meters().stream()
-                        .map(each -> context.removeMeter(each.dpid(), each.id())),
-                    stale.groups().stream()
-                        .map(each -> context.removeGroup(each.dpid(), each.id()))));
+        .thenCompose(done ->
+            all(
+                stale.meters().stream().map(each -> context.removeMeter(each.dpid(), each.id())),
+                stale.groups().stream().map(each -> context.removeGroup(each.dpid(), each.id()))));
   }
 
   private static CompletableFuture<Void> all(

@@ -236,14 +236,13 @@ public final class RuleReconciler implements Recomputation {
    * when packets arrive.
    */
   public void removeIf(Predicate<FlowRule> isOutdated) {
-    setDesired(
-        (sw, topology) -> {
-          DesiredRules stored = context.rules().on(sw.id());
-          return new DesiredRules(
-              stored.rules().stream().filter(isOutdated.negate()).toList(),
-              stored.meters(),
-              stored.groups());
-        });
+    setDesired((sw, topology) -> {
+      DesiredRules stored = context.rules().on(sw.id());
+      return new DesiredRules(
+          stored.rules().stream().filter(isOutdated.negate()).toList(),
+          stored.meters(),
+          stored.groups());
+    });
   }
 
   @Override
@@ -406,12 +405,11 @@ public final class RuleReconciler implements Recomputation {
     Set<Wait> events = new HashSet<>();
     drain(happened, events::add);
     long now = context.nanoTime();
-    switches.forEach(
-        (dpid, state) -> {
-          if (state.isWaiting() && state.wake(wait -> isOver(wait, events, now))) {
-            due.add(dpid);
-          }
-        });
+    switches.forEach((dpid, state) -> {
+      if (state.isWaiting() && state.wake(wait -> isOver(wait, events, now))) {
+        due.add(dpid);
+      }
+    });
     return due;
   }
 
@@ -435,12 +433,11 @@ public final class RuleReconciler implements Recomputation {
       Set<HostKey> hosts, Goal current, RuleSteps steps, Set<DatapathId> due) {
     if (!hosts.isEmpty()) {
       Maps.filterKeys(switches, steps::mayHaveHosts)
-          .forEach(
-              (dpid, state) -> {
-                due.add(dpid);
-                state.outdatedHosts.addAll(hosts);
-                state.isOutdated |= !current.hasRulesForHosts;
-              });
+          .forEach((dpid, state) -> {
+            due.add(dpid);
+            state.outdatedHosts.addAll(hosts);
+            state.isOutdated |= !current.hasRulesForHosts;
+          });
     }
   }
 
@@ -451,9 +448,8 @@ public final class RuleReconciler implements Recomputation {
     Topology before = lastTopology;
     lastTopology = context.network().topology();
     List.copyOf(hosts).stream()
-        .flatMap(
-            key ->
-                Stream.concat(before.entriesOf(key).stream(), lastTopology.entriesOf(key).stream()))
+        .flatMap(key ->
+            Stream.concat(before.entriesOf(key).stream(), lastTopology.entriesOf(key).stream()))
         .flatMap(host -> host.addresses().stream())
         .distinct()
         .flatMap(address -> lastTopology.hostsWith(address).stream())
@@ -503,13 +499,12 @@ public final class RuleReconciler implements Recomputation {
     var unused =
         commit
             .thenCompose(done -> context.whenAnswered(changed, CONFIRM_TIMEOUT))
-            .whenComplete(
-                (refused, error) -> {
-                  finished.add(dpid);
-                  if (error != null) {
-                    retry(dpid);
-                  }
-                  reconcileTask.request();
-                });
+            .whenComplete((refused, error) -> {
+              finished.add(dpid);
+              if (error != null) {
+                retry(dpid);
+              }
+              reconcileTask.request();
+            });
   }
 }

@@ -46,12 +46,11 @@ final class SwitchRules {
       waitsOfSwitch = Set.of();
       isOutdated = true;
     }
-    waitsByHost.forEach(
-        (host, waits) -> {
-          if (waits.stream().anyMatch(isOver)) {
-            outdatedHosts.add(host);
-          }
-        });
+    waitsByHost.forEach((host, waits) -> {
+      if (waits.stream().anyMatch(isOver)) {
+        outdatedHosts.add(host);
+      }
+    });
     outdatedHosts.forEach(waitsByHost::remove);
     return isOutdated || !outdatedHosts.isEmpty();
   }

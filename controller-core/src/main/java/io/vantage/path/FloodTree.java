@@ -179,8 +179,7 @@ public final class FloodTree {
     return current()
         .path(arrival, receiver)
         .map(Path::firstOutput)
-        .filter(
-            output ->
-                !paths.isEntry(arrival) && receivesFloods(arrival) && !output.equals(arrival));
+        .filter(output ->
+            !paths.isEntry(arrival) && receivesFloods(arrival) && !output.equals(arrival));
   }
 }

@@ -119,11 +119,10 @@ public final class LinkMetrics {
     return setting(Setting.CAPACITY_MBPS, link, Constraints.MAX_BANDWIDTH_MBPS)
         .map(mbps -> Math.max(1, Math.round(mbps * 1_000)))
         .or(() -> declaredKbps(link.from()))
-        .or(
-            () ->
-                Stream.of(link.from(), link.to())
-                    .flatMap(port -> speedKbps(port).stream())
-                    .min(Long::compare));
+        .or(() ->
+            Stream.of(link.from(), link.to())
+                .flatMap(port -> speedKbps(port).stream())
+                .min(Long::compare));
   }
 
   /** Returns how much a port can send, for example to a host: its declared bandwidth or speed. */

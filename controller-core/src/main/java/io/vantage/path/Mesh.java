@@ -143,12 +143,11 @@ final class Mesh {
     }
     return new YenKShortestPath<>(graph)
         .getPaths(from.dpid(), to.dpid(), count).stream()
-            .map(
-                path ->
-                    new Path(
-                        from,
-                        to,
-                        ImmutableList.copyOf(Iterables.filter(path.getVertexList(), Link.class))))
+            .map(path ->
+                new Path(
+                    from,
+                    to,
+                    ImmutableList.copyOf(Iterables.filter(path.getVertexList(), Link.class))))
             .toList();
   }
 

@@ -144,12 +144,11 @@ public final class SpanningTree {
             inUse.frozen.stream().flatMap(port -> topology.portAndNeighbours(port).stream()))
         .filter(port -> topology.connected().contains(port.dpid()))
         .sorted(Comparator.comparing(port -> !inUse.open.contains(port)))
-        .forEachOrdered(
-            port -> {
-              if (join(port.dpid(), mediumOf(port), parents)) {
-                tree.add(port);
-              }
-            });
+        .forEachOrdered(port -> {
+          if (join(port.dpid(), mediumOf(port), parents)) {
+            tree.add(port);
+          }
+        });
   }
 
   /** Returns one port that stands for a cable or LAN. A failed cable may return unnoticed. */

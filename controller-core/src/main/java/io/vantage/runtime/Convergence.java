@@ -111,19 +111,14 @@ public final class Convergence {
   private CompletableFuture<List<String>> answer(Request request) {
     return Async.allOf(
             request.applied.stream()
-                .map(
-                    entry ->
-                        cluster
-                            .partition(entry.partition())
-                            .awaitApplied(entry.index(), STEP_TIMEOUT))
+                .map(entry ->
+                    cluster.partition(entry.partition()).awaitApplied(entry.index(), STEP_TIMEOUT))
                 .toList())
-        .thenCompose(
-            caughtUp ->
-                workOnSwitches()
-                    .filter(work -> request.isLeader)
-                    .map(work -> CompletableFuture.completedFuture(List.of(work)))
-                    .orElseGet(
-                        () -> concatenate(apps.runtimes().map(Convergence::workOf).toList())));
+        .thenCompose(caughtUp ->
+            workOnSwitches()
+                .filter(work -> request.isLeader)
+                .map(work -> CompletableFuture.completedFuture(List.of(work)))
+                .orElseGet(() -> concatenate(apps.runtimes().map(Convergence::workOf).toList())));
   }
 
   private Optional<String> workOnSwitches() {
@@ -131,10 +126,9 @@ public final class Convergence {
         .filter(dpid -> switches.masters.remote(dpid).isEmpty())
         .flatMap(dpid -> workOn(dpid).stream())
         .findFirst()
-        .or(
-            () ->
-                Optional.of("the spanning tree is changing")
-                    .filter(any -> edges.floodTree().isChanging()));
+        .or(() ->
+            Optional.of("the spanning tree is changing")
+                .filter(any -> edges.floodTree().isChanging()));
   }
 
   private Optional<String> workOn(DatapathId dpid) {

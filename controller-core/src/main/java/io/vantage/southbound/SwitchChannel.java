@@ -136,17 +136,16 @@ public interface SwitchChannel {
   default CompletableFuture<Void> clearOneByOne(
       SwitchMessage.DeleteByCookie filter, BooleanSupplier shouldContinue) {
     return flowStatistics()
-        .thenAccept(
-            flows -> {
-              for (FlowCounters flow : flows) {
-                long cookie = flow.rule().cookie() & filter.mask();
-                if (cookie == filter.cookie()
-                    && flow.isFullyDecoded()
-                    && shouldContinue.getAsBoolean()) {
-                  send(new FlowMod(FlowMod.Command.DELETE, flow.rule(), false));
-                }
-              }
-            });
+        .thenAccept(flows -> {
+          for (FlowCounters flow : flows) {
+            long cookie = flow.rule().cookie() & filter.mask();
+            if (cookie == filter.cookie()
+                && flow.isFullyDecoded()
+                && shouldContinue.getAsBoolean()) {
+              send(new FlowMod(FlowMod.Command.DELETE, flow.rule(), false));
+            }
+          }
+        });
   }
 
   /**

@@ -54,23 +54,23 @@ public final class AppJars {
   /** The source of an app {@code test.Mine}. */
   public static String source(String name, String start) {
     return """
-        package test;
-        import io.vantage.model.*;
-        import io.vantage.model.packet.*;
-        import io.vantage.model.rule.*;
-        import io.vantage.northbound.*;
-        public class Mine implements App {
-          public record Settings(int priority, String mode) {
-            public Settings {
-              if (priority < 1) {
-                throw new IllegalArgumentException("priority must be at least 1, is " + priority);
-              }
-            }
+    package test;
+    import io.vantage.model.*;
+    import io.vantage.model.packet.*;
+    import io.vantage.model.rule.*;
+    import io.vantage.northbound.*;
+    public class Mine implements App {
+      public record Settings(int priority, String mode) {
+        public Settings {
+          if (priority < 1) {
+            throw new IllegalArgumentException("priority must be at least 1, is " + priority);
           }
-          @Override public String name() { return "%s"; }
-          @Override public void start(AppContext context) { %s }
         }
-        """
+      }
+      @Override public String name() { return "%s"; }
+      @Override public void start(AppContext context) { %s }
+    }
+    """
         .formatted(name, start);
   }
 

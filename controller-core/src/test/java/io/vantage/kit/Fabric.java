@@ -143,17 +143,16 @@ public final class Fabric implements AutoCloseable {
     replicas = new Replicas(count, network.cluster(), this::dispatcher);
     network
         .view()
-        .subscribe(
-            (partition, index, event) -> {
-              Egress.changedBy(event).ifPresent(id -> execute(() -> programming.followEgress(id)));
-              if (event instanceof NetworkEvent.FlowChanged flow) {
-                execute(() -> programming.follow(flow));
-              } else if (event instanceof NetworkEvent.GroupChanged group) {
-                execute(() -> programming.follow(group));
-              } else if (event instanceof NetworkEvent.MeterChanged meter) {
-                execute(() -> programming.follow(meter));
-              }
-            });
+        .subscribe((partition, index, event) -> {
+          Egress.changedBy(event).ifPresent(id -> execute(() -> programming.followEgress(id)));
+          if (event instanceof NetworkEvent.FlowChanged flow) {
+            execute(() -> programming.follow(flow));
+          } else if (event instanceof NetworkEvent.GroupChanged group) {
+            execute(() -> programming.follow(group));
+          } else if (event instanceof NetworkEvent.MeterChanged meter) {
+            execute(() -> programming.follow(meter));
+          }
+        });
     replicas.start(apps);
   }
 
@@ -548,10 +547,9 @@ public final class Fabric implements AutoCloseable {
 
   private void requireNoFailure() {
     replicas.requireNoFailure();
-    failure.ifPresent(
-        cause -> {
-          throw new AssertionError("the network failed: " + cause.getMessage(), cause);
-        });
+    failure.ifPresent(cause -> {
+      throw new AssertionError("the network failed: " + cause.getMessage(), cause);
+    });
   }
 
   /** Lets time pass until nothing has moved for a moment, on the switches nor in the logs. */

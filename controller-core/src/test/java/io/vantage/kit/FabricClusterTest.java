@@ -38,12 +38,11 @@ class FabricClusterTest {
       apps.add(this);
       context = given;
       shared = given.map("packets", String::valueOf, Integer::valueOf);
-      given.onPacketIn(
-          (packet, from) -> {
-            own++;
-            shared.update("all", count -> Optional.of(count.orElse(0) + 1));
-            return true;
-          });
+      given.onPacketIn((packet, from) -> {
+        own++;
+        shared.update("all", count -> Optional.of(count.orElse(0) + 1));
+        return true;
+      });
       given.onStop(() -> shared.put("farewell", 1));
     }
   }

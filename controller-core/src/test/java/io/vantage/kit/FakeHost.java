@@ -122,11 +122,10 @@ public final class FakeHost {
   public long heardUdp(FakeHost from, int port) {
     return received.stream()
         .map(frame -> EthernetFrame.parse(frame).orElseThrow())
-        .filter(
-            frame ->
-                frame.payload() instanceof Ip ip
-                    && ip.src().equals(from.address)
-                    && ip.transport().equals(new TransportHeader.Ports(SOURCE_PORT, port)))
+        .filter(frame ->
+            frame.payload() instanceof Ip ip
+                && ip.src().equals(from.address)
+                && ip.transport().equals(new TransportHeader.Ports(SOURCE_PORT, port)))
         .count();
   }
 

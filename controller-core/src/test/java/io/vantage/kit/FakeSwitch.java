@@ -91,11 +91,10 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
   List<FlowRule> tableMissRules() {
     int last = description().table(Stage.DESTINATIONS);
     return IntStream.rangeClosed(0, last)
-        .mapToObj(
-            table ->
-                table == last
-                    ? baseRule(table).output(PortNumbers.CONTROLLER).build()
-                    : baseRule(table).gotoTable(table + 1).build())
+        .mapToObj(table ->
+            table == last
+                ? baseRule(table).output(PortNumbers.CONTROLLER).build()
+                : baseRule(table).gotoTable(table + 1).build())
         .toList();
   }
 
@@ -218,14 +217,13 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
 
   @Override
   public boolean send(SwitchMessage message) {
-    fabric.execute(
-        () -> {
-          if (message instanceof FlowMod mod) {
-            program(mod.rule(), mod.command() == FlowMod.Command.ADD);
-          } else {
-            datapath.execute(message);
-          }
-        });
+    fabric.execute(() -> {
+      if (message instanceof FlowMod mod) {
+        program(mod.rule(), mod.command() == FlowMod.Command.ADD);
+      } else {
+        datapath.execute(message);
+      }
+    });
     return true;
   }
 

@@ -124,9 +124,8 @@ final class Programming {
     // A group can go only when no other one refers to it any more.
     network.view().groups(id).stream()
         .sorted(Comparator.comparing(entry -> entry.state() == FlowState.PENDING_REMOVE))
-        .forEach(
-            entry ->
-                sw.program(now.apply(entry.group()), entry.state() != FlowState.PENDING_REMOVE));
+        .forEach(entry ->
+            sw.program(now.apply(entry.group()), entry.state() != FlowState.PENDING_REMOVE));
   }
 
   private Egress egress(DatapathId id) {
@@ -174,11 +173,10 @@ final class Programming {
         .view()
         .flow(rule.key())
         .filter(entry -> entry.rule().equals(rule))
-        .ifPresent(
-            entry -> {
-              var gone = Report.removed(rule.key(), entry.revision());
-              network.submit(new ReportFlows(rule.dpid(), List.of(gone)));
-            });
+        .ifPresent(entry -> {
+          var gone = Report.removed(rule.key(), entry.revision());
+          network.submit(new ReportFlows(rule.dpid(), List.of(gone)));
+        });
   }
 
   void follow(NetworkEvent.GroupChanged changed) {
@@ -204,15 +202,14 @@ final class Programming {
       case PENDING_ADD ->
           Optional.of(
               refusal
-                  .map(
-                      reason ->
-                          Report.failed(
-                              key,
-                              revision,
-                              reason.equals("table full")
-                                  ? FailureCause.REJECTED_TEMPORARILY
-                                  : FailureCause.REJECTED,
-                              reason))
+                  .map(reason ->
+                      Report.failed(
+                          key,
+                          revision,
+                          reason.equals("table full")
+                              ? FailureCause.REJECTED_TEMPORARILY
+                              : FailureCause.REJECTED,
+                          reason))
                   .orElseGet(() -> Report.added(key, revision)));
       case PENDING_REMOVE -> Optional.of(Report.removed(key, revision));
       case ADDED, FAILED -> Optional.empty();

@@ -114,12 +114,11 @@ final class Replicas implements AutoCloseable {
           .flatMap(member -> Stream.ofNullable(member.dispatcher.apps().statistics().get(app)))
           .flatMap(statistics -> statistics.lastFailure().stream())
           .findFirst()
-          .ifPresent(
-              failure -> {
-                throw new AssertionError(
-                    "app %s failed on %s at %s: %s"
-                        .formatted(app, failure.during(), failure.place(), failure.error()));
-              });
+          .ifPresent(failure -> {
+            throw new AssertionError(
+                "app %s failed on %s at %s: %s"
+                    .formatted(app, failure.during(), failure.place(), failure.error()));
+          });
     }
   }
 }

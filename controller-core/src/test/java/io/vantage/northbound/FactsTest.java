@@ -40,10 +40,9 @@ class FactsTest {
             Facts<Lane> lanes = new Facts<>(context, Lane.class);
             RuleReconciler.onMasters(context)
                 .dependsOn(lanes)
-                .setDesired(
-                    (sw, topology) ->
-                        DesiredRules.of(
-                            lanes.all().stream().map(lane -> ruleFor(sw.id(), lane)).toList()));
+                .setDesired((sw, topology) ->
+                    DesiredRules.of(
+                        lanes.all().stream().map(lane -> ruleFor(sw.id(), lane)).toList()));
           });
   private final Fabric fabric = Fabric.cluster(3, () -> List.of(publisher, reader));
 

@@ -321,9 +321,8 @@ class ConstrainedPathsTest {
   void shouldRefuseATreeWithoutARoot() {
     ConstrainedPaths paths = paths(new TopologyBuilder(4));
 
-    assertThatThrownBy(
-            () ->
-                paths.tree(List.of(host(1), host(2)), List.of(host(3), host(4)), Constraints.NONE))
+    assertThatThrownBy(() ->
+            paths.tree(List.of(host(1), host(2)), List.of(host(3), host(4)), Constraints.NONE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("one port on one side");
   }

@@ -47,15 +47,12 @@ class WeightedPathsTest {
         pair -> metrics.latency(pair.primary()).plus(metrics.latency(pair.backup()));
     Optional<Duration> bestPair =
         Stream.of(true, false)
-            .flatMap(
-                apart ->
-                    Lists.cartesianProduct(all, all).stream()
-                        .filter(
-                            two ->
-                                BruteForce.areDisjoint(
-                                    two.get(0).links(), two.get(1).links(), apart))
-                        .map(two -> total.apply(new PathPair(two.get(0), two.get(1))))
-                        .sorted())
+            .flatMap(apart ->
+                Lists.cartesianProduct(all, all).stream()
+                    .filter(two ->
+                        BruteForce.areDisjoint(two.get(0).links(), two.get(1).links(), apart))
+                    .map(two -> total.apply(new PathPair(two.get(0), two.get(1))))
+                    .sorted())
             .findFirst();
     assertThat(paths.disjoint(host(1), host(6)).map(total)).isEqualTo(bestPair);
   }
@@ -66,13 +63,12 @@ class WeightedPathsTest {
     } else if (taken.stream().noneMatch(link -> link.from().dpid().equals(at))) {
       topology
           .linksFrom(at)
-          .forEach(
-              link ->
-                  extend(
-                      Stream.concat(taken.stream(), Stream.of(link)).toList(),
-                      link.to().dpid(),
-                      topology,
-                      found));
+          .forEach(link ->
+              extend(
+                  Stream.concat(taken.stream(), Stream.of(link)).toList(),
+                  link.to().dpid(),
+                  topology,
+                  found));
     }
   }
 }

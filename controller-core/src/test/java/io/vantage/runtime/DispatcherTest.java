@@ -108,11 +108,10 @@ class DispatcherTest {
     @Override
     public void start(InternalContext given) {
       context = given;
-      given.onPacketIn(
-          (packet, from) -> {
-            last = from;
-            return seen.add(packet);
-          });
+      given.onPacketIn((packet, from) -> {
+        last = from;
+        return seen.add(packet);
+      });
     }
   }
 
@@ -195,15 +194,13 @@ class DispatcherTest {
 
           @Override
           public void start(InternalContext context) {
-            context.onPacketIn(
-                (packet, from) -> {
-                  if (packet.dpid().equals(dpid)) {
-                    dispatcher.packetIn(later.channel(), twice);
-                    dispatcher.mastered(
-                        later.channel(), network.leadership(later.channel().dpid()));
-                  }
-                  return false;
-                });
+            context.onPacketIn((packet, from) -> {
+              if (packet.dpid().equals(dpid)) {
+                dispatcher.packetIn(later.channel(), twice);
+                dispatcher.mastered(later.channel(), network.leadership(later.channel().dpid()));
+              }
+              return false;
+            });
           }
         };
     dispatcher.start(List.of(meanwhile, recorder));
@@ -591,14 +588,12 @@ class DispatcherTest {
 
           @Override
           public void start(InternalContext context) {
-            context.onPacketIn(
-                (packet, from) -> {
-                  throw new IllegalStateException("a mistake");
-                });
-            context.onEvent(
-                (partition, index, event) -> {
-                  throw new IllegalStateException("another mistake");
-                });
+            context.onPacketIn((packet, from) -> {
+              throw new IllegalStateException("a mistake");
+            });
+            context.onEvent((partition, index, event) -> {
+              throw new IllegalStateException("another mistake");
+            });
           }
         };
     dispatcher.start(List.of(broken, recorder));

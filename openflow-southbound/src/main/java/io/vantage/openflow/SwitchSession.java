@@ -119,14 +119,13 @@ final class SwitchSession {
     this.discovery =
         new SwitchDiscovery(context, services.discovery(), services.probes(), services.hasMaster());
     this.gateway =
-        gatewayVersion.map(
-            version ->
-                new GatewaySwitch(
-                    context,
-                    discovery,
-                    reporter::ports,
-                    services.isViewCurrent(),
-                    role::reclaimMasterRole));
+        gatewayVersion.map(version ->
+            new GatewaySwitch(
+                context,
+                discovery,
+                reporter::ports,
+                services.isViewCurrent(),
+                role::reclaimMasterRole));
   }
 
   /**
@@ -165,15 +164,14 @@ final class SwitchSession {
    * @param rules the number of rules that this replica last read from all its switches
    */
   void check(boolean hasMasterNow, boolean allHaveMasters, long rules) {
-    context.run(
-        () -> {
-          role.reconsider();
-          reporter.check();
-          reconciler.ifPresent(own -> own.adjustInterval(rules));
-          reconciler.ifPresent(own -> own.tick(hasMasterNow, allHaveMasters));
-          gateway.ifPresent(each -> each.tick(hasMasterNow));
-          reconnectIfOwnerChanged();
-        });
+    context.run(() -> {
+      role.reconsider();
+      reporter.check();
+      reconciler.ifPresent(own -> own.adjustInterval(rules));
+      reconciler.ifPresent(own -> own.tick(hasMasterNow, allHaveMasters));
+      gateway.ifPresent(each -> each.tick(hasMasterNow));
+      reconnectIfOwnerChanged();
+    });
   }
 
   /**

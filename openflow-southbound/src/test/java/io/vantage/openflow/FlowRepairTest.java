@@ -156,11 +156,10 @@ class FlowRepairTest {
     scenario.desire(sw, denial);
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
     List<Integer> priorities = new ArrayList<>();
-    sw.adapt(
-        rule -> {
-          priorities.add(rule.priority());
-          return rule;
-        });
+    sw.adapt(rule -> {
+      priorities.add(rule.priority());
+      return rule;
+    });
 
     sw.restart();
     scenario.until(() -> sw.ruleCount() == 1 + BASE_RULES);
@@ -241,16 +240,15 @@ class FlowRepairTest {
     scenario.desire(sw, FlowTest.rule(sw, 7));
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
     sw.requests();
-    sw.display(
-        rule ->
-            rule.priority() == 7
-                ? FlowRule.on(rule.dpid())
-                    .table(0)
-                    .priority(7)
-                    .cookie(rule.cookie())
-                    .actions(new Action.Output(99))
-                    .build()
-                : rule);
+    sw.display(rule ->
+        rule.priority() == 7
+            ? FlowRule.on(rule.dpid())
+                .table(0)
+                .priority(7)
+                .cookie(rule.cookie())
+                .actions(new Action.Output(99))
+                .build()
+            : rule);
 
     scenario.pass(Duration.ofMinutes(10)); // 120 comparisons
 
@@ -277,16 +275,15 @@ class FlowRepairTest {
 
   @Test
   void shouldNotTakeAwayARuleThatTheSwitchHasAdapted() {
-    sw.adapt(
-        rule ->
-            rule.priority() == 7
-                ? FlowRule.on(rule.dpid())
-                    .table(0)
-                    .priority(8)
-                    .cookie(rule.cookie())
-                    .actions(rule.actions())
-                    .build()
-                : rule);
+    sw.adapt(rule ->
+        rule.priority() == 7
+            ? FlowRule.on(rule.dpid())
+                .table(0)
+                .priority(8)
+                .cookie(rule.cookie())
+                .actions(rule.actions())
+                .build()
+            : rule);
     scenario.desire(sw, FlowTest.rule(sw, 7));
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 

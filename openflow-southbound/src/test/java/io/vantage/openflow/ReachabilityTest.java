@@ -88,11 +88,10 @@ class ReachabilityTest {
     List<ReplicaId> asked = new ArrayList<>();
     scenario
         .replica(1)
-        .setRelays(
-            (dpid, relay) -> {
-              asked.add(relay);
-              return CompletableFuture.completedFuture(null);
-            });
+        .setRelays((dpid, relay) -> {
+          asked.add(relay);
+          return CompletableFuture.completedFuture(null);
+        });
 
     switchThatKnows(2, OpenFlowVersion.OF_1_3).connect(scenario.replica(3));
     scenario.until(() -> asked.size() >= 4);
@@ -155,9 +154,8 @@ class ReachabilityTest {
     direct.beAway(Duration.ofDays(1));
 
     Duration took =
-        scenario.until(
-            () ->
-                scenario.replica(1).channel(sw.id()).filter(SwitchChannel::isRelayed).isPresent());
+        scenario.until(() ->
+            scenario.replica(1).channel(sw.id()).filter(SwitchChannel::isRelayed).isPresent());
     assertThat(took).isLessThan(Duration.ofMillis(3_500));
   }
 

@@ -61,11 +61,10 @@ class RefusalTest {
     channel.acceptBundles(
         message -> message instanceof SwitchMessage.FlowMod mod && mod.rule().priority() == 20);
     List<Integer> written = new ArrayList<>();
-    sw.refuse(
-        rule -> {
-          written.add(rule.priority());
-          return Optional.of(TABLE_FULL).filter(error -> rule.priority() == 20);
-        });
+    sw.refuse(rule -> {
+      written.add(rule.priority());
+      return Optional.of(TABLE_FULL).filter(error -> rule.priority() == 20);
+    });
 
     scenario.desire(
         sw, IntStream.range(10, 310).mapToObj(i -> rule(sw, i)).toArray(FlowRule[]::new));

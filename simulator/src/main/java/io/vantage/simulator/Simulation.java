@@ -172,13 +172,12 @@ public final class Simulation implements AutoCloseable {
   private static String stacks() {
     StringBuilder text = new StringBuilder();
     Thread.getAllStackTraces()
-        .forEach(
-            (thread, stack) -> {
-              if (thread instanceof Carrier) {
-                text.append("\n").append(thread).append(' ').append(thread.getState());
-                Arrays.stream(stack).forEach(frame -> text.append("\n  at ").append(frame));
-              }
-            });
+        .forEach((thread, stack) -> {
+          if (thread instanceof Carrier) {
+            text.append("\n").append(thread).append(' ').append(thread.getState());
+            Arrays.stream(stack).forEach(frame -> text.append("\n  at ").append(frame));
+          }
+        });
     return text.toString();
   }
 

@@ -35,13 +35,12 @@ class DiskTest {
     Arrays.fill(half, (byte) 7);
     Path file = directory.resolve("file");
     try (Simulation simulation = new Simulation(1)) {
-      simulation.run(
-          () -> {
-            simulation.disk().track();
-            writing.write(file, half);
-            simulation.disk().losePower(directory);
-            return null;
-          });
+      simulation.run(() -> {
+        simulation.disk().track();
+        writing.write(file, half);
+        simulation.disk().losePower(directory);
+        return null;
+      });
     }
     byte[] left = Files.readAllBytes(file);
     assertThat(left).startsWith(half).hasSize(2 * HALF);
@@ -50,42 +49,38 @@ class DiskTest {
 
   @Test
   void shouldLoseWhatAChannelHasNotForced() throws Exception {
-    shouldKeepTheFirstHalfOnly(
-        (file, half) -> {
-          try (FileChannel channel =
-              FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            channel.write(ByteBuffer.wrap(half));
-            channel.force(false);
-            channel.write(ByteBuffer.wrap(half));
-          }
-        });
+    shouldKeepTheFirstHalfOnly((file, half) -> {
+      try (FileChannel channel =
+          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        channel.write(ByteBuffer.wrap(half));
+        channel.force(false);
+        channel.write(ByteBuffer.wrap(half));
+      }
+    });
   }
 
   @Test
   void shouldLoseWhatAMappedFileHasNotForced() throws Exception {
-    shouldKeepTheFirstHalfOnly(
-        (file, half) -> {
-          try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
-            opened.setLength(2 * HALF);
-            MappedByteBuffer map =
-                opened.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 2 * HALF);
-            map.put(half);
-            map.force();
-            map.put(half);
-          }
-        });
+    shouldKeepTheFirstHalfOnly((file, half) -> {
+      try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
+        opened.setLength(2 * HALF);
+        MappedByteBuffer map = opened.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 2 * HALF);
+        map.put(half);
+        map.force();
+        map.put(half);
+      }
+    });
   }
 
   @Test
   void shouldLoseWhatAFileHasNotSynced() throws Exception {
-    shouldKeepTheFirstHalfOnly(
-        (file, half) -> {
-          try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
-            opened.write(half);
-            opened.getFD().sync();
-            opened.write(half);
-          }
-        });
+    shouldKeepTheFirstHalfOnly((file, half) -> {
+      try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
+        opened.write(half);
+        opened.getFD().sync();
+        opened.write(half);
+      }
+    });
   }
 
   @ParameterizedTest
@@ -93,23 +88,22 @@ class DiskTest {
   void shouldUndoARenameOnlyIfItsDirectoryWasNotFlushed(boolean flushes) throws Exception {
     Set<Path> names = new HashSet<>();
     try (Simulation simulation = new Simulation(1)) {
-      simulation.run(
-          () -> {
-            simulation.disk().track();
-            Files.move(
-                Files.createFile(directory.resolve("old")),
-                directory.resolve("new"),
-                StandardCopyOption.ATOMIC_MOVE);
-            if (flushes) {
-              try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-              }
-            }
-            for (int failure = 0; failure < 20; failure++) {
-              names.addAll(simulation.disk().copy(directory).keySet());
-            }
-            return null;
-          });
+      simulation.run(() -> {
+        simulation.disk().track();
+        Files.move(
+            Files.createFile(directory.resolve("old")),
+            directory.resolve("new"),
+            StandardCopyOption.ATOMIC_MOVE);
+        if (flushes) {
+          try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+          }
+        }
+        for (int failure = 0; failure < 20; failure++) {
+          names.addAll(simulation.disk().copy(directory).keySet());
+        }
+        return null;
+      });
     }
     assertThat(names)
         .map(it -> it.getFileName().toString())

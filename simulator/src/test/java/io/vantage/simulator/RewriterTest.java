@@ -17,10 +17,9 @@ class RewriterTest {
     assertThatThrownBy(() -> System.out.println(Broken.VALUE))
         .isInstanceOf(ExceptionInInitializerError.class);
 
-    assertThatCode(
-            () ->
-                Rewriter.rewrite(
-                    ByteBuddyAgent.install(), RewriterTest.class, Broken.class, DiskTest.class))
+    assertThatCode(() ->
+            Rewriter.rewrite(
+                ByteBuddyAgent.install(), RewriterTest.class, Broken.class, DiskTest.class))
         .doesNotThrowAnyException();
   }
 }

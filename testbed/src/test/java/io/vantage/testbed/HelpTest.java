@@ -24,10 +24,9 @@ class HelpTest {
             Traverser.<CommandLine>forTree(command -> command.getSubcommands().values())
                 .depthFirstPreOrder(Main.commandLine()))
         .skip(1)
-        .filter(
-            command ->
-                !command.getCommandSpec().usageMessage().hidden()
-                    && !command.getCommandSpec().helpCommand());
+        .filter(command ->
+            !command.getCommandSpec().usageMessage().hidden()
+                && !command.getCommandSpec().helpCommand());
   }
 
   @Test
@@ -59,26 +58,24 @@ class HelpTest {
   @Test
   void shouldGiveEveryCommandAShortSummary() {
     assertThat(commands().map(command -> command.getCommandSpec().usageMessage().description()[0]))
-        .allSatisfy(
-            summary ->
-                assertThat(summary).endsWith(".").hasSizeLessThanOrEqualTo(MAX_SUMMARY_LENGTH));
+        .allSatisfy(summary ->
+            assertThat(summary).endsWith(".").hasSizeLessThanOrEqualTo(MAX_SUMMARY_LENGTH));
   }
 
   @Test
   void shouldGiveEveryCommandAnExampleThatParses() {
     assertThat(commands().filter(command -> command.getSubcommands().isEmpty()))
-        .allSatisfy(
-            command -> {
-              String name = command.getCommandSpec().qualifiedName();
-              String footer = String.join("\n", command.getCommandSpec().usageMessage().footer());
-              Matcher example = Pattern.compile("(" + name + "\\b[^<>&|)#\\n]*)").matcher(footer);
-              assertThat(example.find()).as(name).isTrue();
-              assertThat(command.getUsageMessage())
-                  .as("on one line")
-                  .contains(example.group(1).formatted().strip());
-              String[] words = example.group(1).replace("'", "").strip().split(" +");
-              Main.commandLine(new String[] {words[1]})
-                  .parseArgs(Arrays.copyOfRange(words, 1, words.length));
-            });
+        .allSatisfy(command -> {
+          String name = command.getCommandSpec().qualifiedName();
+          String footer = String.join("\n", command.getCommandSpec().usageMessage().footer());
+          Matcher example = Pattern.compile("(" + name + "\\b[^<>&|)#\\n]*)").matcher(footer);
+          assertThat(example.find()).as(name).isTrue();
+          assertThat(command.getUsageMessage())
+              .as("on one line")
+              .contains(example.group(1).formatted().strip());
+          String[] words = example.group(1).replace("'", "").strip().split(" +");
+          Main.commandLine(new String[] {words[1]})
+              .parseArgs(Arrays.copyOfRange(words, 1, words.length));
+        });
   }
 }

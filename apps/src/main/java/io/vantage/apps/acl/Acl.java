@@ -130,10 +130,9 @@ public final class Acl implements InternalApp {
                     .flatMap(AccessRule::deniedReceivers)
                     .anyMatch(to -> to.includes(host));
     Input receivers =
-        Input.events(
-            event ->
-                event instanceof NetworkEvent.HostChanged changed
-                    && isOrWasDenied.test(changed.host()));
+        Input.events(event ->
+            event instanceof NetworkEvent.HostChanged changed
+                && isOrWasDenied.test(changed.host()));
     policy.reconciler.dependsOn(receivers);
     FactPublisher facts = new FactPublisher(context, Input.WIRING, receivers);
     context.intercept(new ReceiverGuard(context));
@@ -150,11 +149,10 @@ public final class Acl implements InternalApp {
           boolean everywhere = settings.switches.equals(ALL);
           // A switch also counts as an edge switch if its edge ports are down, because the rules
           // must be in place before a host sends its first packet.
-          policy.reconciler.setDesired(
-              (sw, topology) ->
-                  everywhere || Policy.isAtEdge(context, sw, topology, port -> true)
-                      ? new AclRules(topology, sw, rules, policy).all()
-                      : DesiredRules.NOTHING);
+          policy.reconciler.setDesired((sw, topology) ->
+              everywhere || Policy.isAtEdge(context, sw, topology, port -> true)
+                  ? new AclRules(topology, sw, rules, policy).all()
+                  : DesiredRules.NOTHING);
         });
   }
 }

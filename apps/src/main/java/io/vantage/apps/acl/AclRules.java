@@ -51,14 +51,12 @@ record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy
       // The first switch has checked these. Now they have the MAC address of their next hop, which
       // is not their receiver.
       fromLinks()
-          .forEach(
-              link ->
-                  all.add(
-                      pass(EXEMPT, Match.of(link, routed.get()))
-                          .purpose(
-                              Purpose.plumbing(
-                                  "routed packets that their first switch has checked"))
-                          .build()));
+          .forEach(link ->
+              all.add(
+                  pass(EXEMPT, Match.of(link, routed.get()))
+                      .purpose(
+                          Purpose.plumbing("routed packets that their first switch has checked"))
+                      .build()));
     }
     if (isStateful() || dropsNeighbourDiscovery(all)) {
       Neighbours.DISCOVERY.forEach(
@@ -105,17 +103,15 @@ record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy
         Stream.of(lookUp(TRACK + 1, ip.and(Field.ETH_DST.is(gateway)), Zone.ROUTED)),
         remember(EXEMPT + 3, ip.and(routed), List.of(Zone.ALLOWED, Zone.ROUTED)),
         topology.portsOf(sw.id()).stream()
-            .filter(
-                port ->
-                    !topology.hasLinkTo(port.connectPoint())
-                        && !topology.isLinkDownAt(port.connectPoint()))
-            .map(
-                port ->
-                    rule(
-                            Stage.ACCESS,
-                            TableLayout.EVASION_PRIORITY,
-                            Match.of(Field.IN_PORT.is(port.number()), routed))
-                        .purpose(Purpose.internal("hosts that spoof a gateway's MAC address"))));
+            .filter(port ->
+                !topology.hasLinkTo(port.connectPoint())
+                    && !topology.isLinkDownAt(port.connectPoint()))
+            .map(port ->
+                rule(
+                        Stage.ACCESS,
+                        TableLayout.EVASION_PRIORITY,
+                        Match.of(Field.IN_PORT.is(port.number()), routed))
+                    .purpose(Purpose.internal("hosts that spoof a gateway's MAC address"))));
   }
 
   private FlowRule.Builder lookUp(int priority, Match packets, Zone zone) {
@@ -147,10 +143,9 @@ record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy
             topology.failedLinksFrom(sw.id()).stream()
                 .map(Link::from)
                 .filter(topology::isLinkDownAt))
-        .filter(
-            end ->
-                topology.portAndNeighbours(end).stream()
-                    .allMatch(port -> topology.hostsAt(port).isEmpty()))
+        .filter(end ->
+            topology.portAndNeighbours(end).stream()
+                .allMatch(port -> topology.hostsAt(port).isEmpty()))
         .map(end -> Field.IN_PORT.is(end.port()));
   }
 

@@ -49,11 +49,10 @@ final class ReceiverGuard implements PacketInterceptor {
     return rules.isEmpty() || hasKnownReceiver(dpid, frame)
         ? actions
         : actions.stream()
-            .filter(
-                action ->
-                    Egress.portOf(action)
-                        .filter(port -> drops(rules, new PacketFields(port, 0, frame)))
-                        .isEmpty())
+            .filter(action ->
+                Egress.portOf(action)
+                    .filter(port -> drops(rules, new PacketFields(port, 0, frame)))
+                    .isEmpty())
             .toList();
   }
 
@@ -63,9 +62,8 @@ final class ReceiverGuard implements PacketInterceptor {
         .hostSeenFrom(
             dpid,
             new HostKey(new MacAddress(EthernetHeader.dst(frame)), EthernetHeader.vlan(frame)))
-        .filter(
-            host ->
-                topology.isUp(host.location()) && topology.areJoined(dpid, host.location().dpid()))
+        .filter(host ->
+            topology.isUp(host.location()) && topology.areJoined(dpid, host.location().dpid()))
         .isPresent();
   }
 

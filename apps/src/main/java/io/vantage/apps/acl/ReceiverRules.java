@@ -48,10 +48,9 @@ record ReceiverRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, P
     return ports.stream()
         .map(Port::connectPoint)
         .filter(port -> !topology.hasLinkFrom(port))
-        .filter(
-            port ->
-                topology.hostsAt(port).stream()
-                    .anyMatch(host -> denied.stream().anyMatch(to -> to.includes(host))));
+        .filter(port ->
+            topology.hostsAt(port).stream()
+                .anyMatch(host -> denied.stream().anyMatch(to -> to.includes(host))));
   }
 
   /** Returns whether a rule of this app filters the floods to a port. */
@@ -80,38 +79,34 @@ record ReceiverRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, P
       hostsAt(port)
           .map(Host::mac)
           .distinct()
-          .forEach(
-              mac ->
-                  all.add(
-                      ruleAboveTheList(
-                              Stage.RECEIVERS,
-                              Match.of(Field.IN_PORT.is(port.port()), Field.ETH_DST.is(mac)))
-                          .purpose(Purpose.plumbing("flooded frames that name their receiver"))
-                          .output(port.port())
-                          .build()));
-      Neighbours.DISCOVERY.forEach(
-          match ->
+          .forEach(mac ->
               all.add(
-                  ruleAboveTheList(Stage.RECEIVERS, match.and(Field.IN_PORT.is(port.port())))
+                  ruleAboveTheList(
+                          Stage.RECEIVERS,
+                          Match.of(Field.IN_PORT.is(port.port()), Field.ETH_DST.is(mac)))
+                      .purpose(Purpose.plumbing("flooded frames that name their receiver"))
                       .output(port.port())
                       .build()));
+      Neighbours.DISCOVERY.forEach(match ->
+          all.add(
+              ruleAboveTheList(Stage.RECEIVERS, match.and(Field.IN_PORT.is(port.port())))
+                  .output(port.port())
+                  .build()));
     }
     portsWithDeniedReceivers.stream()
         .flatMap(this::hostsAt)
         .filter(host -> denied.stream().anyMatch(to -> !to.isHost() && to.includes(host)))
-        .forEach(
-            host ->
-                MULTICAST_AND_BROADCAST.forEach(groups -> all.add(dropInFramesTo(host, groups))));
+        .forEach(host ->
+            MULTICAST_AND_BROADCAST.forEach(groups -> all.add(dropInFramesTo(host, groups))));
     return all;
   }
 
   private Stream<Match> matches(AccessRule rule, ConnectPoint port) {
     return rule.traffic().directions().stream()
-        .flatMap(
-            direction ->
-                destinationAt(port, direction.dst(), rule)
-                    .map(to -> direction.between(direction.src(), to))
-                    .stream())
+        .flatMap(direction ->
+            destinationAt(port, direction.dst(), rule)
+                .map(to -> direction.between(direction.src(), to))
+                .stream())
         .flatMap(direction -> direction.matches(policy.hosts, /* strict= */ rule.allow()).stream())
         .distinct()
         .map(match -> match.and(Field.IN_PORT.is(port.port())));
@@ -131,11 +126,10 @@ record ReceiverRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, P
       return Optional.of(to.anyAddressOfSameVersion());
     }
     return to.prefix()
-        .filter(
-            prefix ->
-                rule.allow()
-                    && MULTICAST_AND_BROADCAST.stream()
-                        .anyMatch(groups -> groups.contains(prefix.address())))
+        .filter(prefix ->
+            rule.allow()
+                && MULTICAST_AND_BROADCAST.stream()
+                    .anyMatch(groups -> groups.contains(prefix.address())))
         .map(Endpoint::of);
   }
 

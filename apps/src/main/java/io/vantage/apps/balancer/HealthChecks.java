@@ -175,20 +175,18 @@ final class HealthChecks {
     }
     Optional<TcpSegment> answer =
         TcpSegment.parse(packet.data(), frame)
-            .filter(
-                segment ->
-                    segment.dstPort() == PORT && segment.hasFlags(TcpSegment.SYN | TcpSegment.ACK));
+            .filter(segment ->
+                segment.dstPort() == PORT && segment.hasFlags(TcpSegment.SYN | TcpSegment.ACK));
     if (answer.isPresent() && frame.payload() instanceof Ip ip) {
       int port = answer.get().srcPort();
       TcpSegment reset = new TcpSegment(PORT, port, answer.get().acknowledged(), 0, TcpSegment.RST);
       probedBackend(answer.get(), ip.dst(), services)
-          .ifPresent(
-              backend -> {
-                markHealthy(serverKey(backend, Optional.of(port)));
-                from.packetOut(
-                    Frames.tcp(frame.src(), Balancer.MAC, frame.vlan(), ip.dst(), backend, reset),
-                    outputTo(packet.inPort()));
-              });
+          .ifPresent(backend -> {
+            markHealthy(serverKey(backend, Optional.of(port)));
+            from.packetOut(
+                Frames.tcp(frame.src(), Balancer.MAC, frame.vlan(), ip.dst(), backend, reset),
+                outputTo(packet.inPort()));
+          });
     }
   }
 

@@ -90,12 +90,10 @@ final class LoadBalancer {
     nextCheckNanos = context.nanoTime();
     services = Balancer.Settings.parse(changed.services());
     settingsChangedNanos = context.nanoTime();
-    facts.setDesired(
-        () ->
-            services.stream()
-                .flatMap(
-                    each ->
-                        Stream.of(new ServiceAddress(each.address()), each.responder().fact())));
+    facts.setDesired(() ->
+        services.stream()
+            .flatMap(
+                each -> Stream.of(new ServiceAddress(each.address()), each.responder().fact())));
     reconciler.setDesired(this::desiredRules);
     context.schedule(FIRST_CHECK_TIMEOUT, reconciler::request);
     if (context.leadsCluster()) {
@@ -151,12 +149,8 @@ final class LoadBalancer {
           rules.add(replyRule(service, backend, sw));
         }
         host.filter(known -> checks.isHealthy(service, backend))
-            .filter(
-                known ->
-                    context
-                        .paths()
-                        .toHost(new ConnectPoint(sw.id(), 0), known.location())
-                        .isPresent())
+            .filter(known ->
+                context.paths().toHost(new ConnectPoint(sw.id(), 0), known.location()).isPresent())
             .ifPresent(known -> bucketByBackend.put(backend, bucketFor(backend, known)));
       }
       if (isEdgeSwitch) {

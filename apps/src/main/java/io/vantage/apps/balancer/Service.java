@@ -170,14 +170,13 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
     topology.hostsWith(address()).stream()
         .filter(host -> host.vlan() == 0 && topology.isUp(host.location()))
         .findFirst()
-        .ifPresent(
-            host ->
-                findings.error(
-                    "host "
-                        + host.mac()
-                        + " at "
-                        + host.location()
-                        + " has this address, and the service cuts it off"));
+        .ifPresent(host ->
+            findings.error(
+                "host "
+                    + host.mac()
+                    + " at "
+                    + host.location()
+                    + " has this address, and the service cuts it off"));
     if (topology.connected().stream()
         .flatMap(dpid -> findings.network().groups(dpid).stream())
         .anyMatch(entry -> entry.group().id() == group() && entry.group().buckets().isEmpty())) {

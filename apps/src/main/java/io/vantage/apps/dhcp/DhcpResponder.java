@@ -169,9 +169,8 @@ final class DhcpResponder {
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     Optional<Pool> pool =
         parsed
-            .flatMap(
-                frame ->
-                    scopes.stream().filter(scope -> scope.serves(port, frame.vlan())).findFirst())
+            .flatMap(frame ->
+                scopes.stream().filter(scope -> scope.serves(port, frame.vlan())).findFirst())
             .map(Scope::pool);
     if (pool.isEmpty() || !context.isEdge(port)) {
       return false;
@@ -190,10 +189,9 @@ final class DhcpResponder {
     return isForServer
         && DhcpMessage.parse(packet.data(), frame)
             .filter(message -> !message.reply() && message.relay().isAnyLocalAddress())
-            .filter(
-                message ->
-                    !rateLimiter.tryAcquire(port)
-                        || handleMessage(new Request(message, frame, port, pool.get())))
+            .filter(message ->
+                !rateLimiter.tryAcquire(port)
+                    || handleMessage(new Request(message, frame, port, pool.get())))
             .isPresent();
   }
 
@@ -226,11 +224,10 @@ final class DhcpResponder {
   private void offer(Request request) {
     leases
         .offer(request.client(), request.requestedAddress(), request.pool(), unavailable(request))
-        .ifPresent(
-            address -> {
-              leases.assignToPort(address, request.port(), request.pool());
-              answer(request, Kind.OFFER, Optional.of(address));
-            });
+        .ifPresent(address -> {
+          leases.assignToPort(address, request.port(), request.pool());
+          answer(request, Kind.OFFER, Optional.of(address));
+        });
   }
 
   private void acquireLease(Request request) {
@@ -248,14 +245,12 @@ final class DhcpResponder {
     // If the commit fails, no answer is sent, and the client will ask again.
     leases
         .acquire(request.client(), address.get(), request.pool(), unavailable(request))
-        .thenAccept(
-            isLeased -> {
-              if (isLeased) {
-                learn(request, address.get());
-              }
-              answer(
-                  request, isLeased ? Kind.ACK : Kind.NAK, isLeased ? address : Optional.empty());
-            });
+        .thenAccept(isLeased -> {
+          if (isLeased) {
+            learn(request, address.get());
+          }
+          answer(request, isLeased ? Kind.ACK : Kind.NAK, isLeased ? address : Optional.empty());
+        });
   }
 
   /**

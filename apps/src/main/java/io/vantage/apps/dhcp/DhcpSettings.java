@@ -147,17 +147,14 @@ public record DhcpSettings(
     Optional<Long> gateway =
         Optional.of(router)
             .filter(text -> !text.isBlank())
-            .map(
-                text ->
-                    requireOutsidePool(
-                        "router", parseHostAddress("router", text, prefix), low, high));
+            .map(text ->
+                requireOutsidePool("router", parseHostAddress("router", text, prefix), low, high));
     long serverAddress =
         gateway
             .filter(any -> server.isBlank())
-            .orElseGet(
-                () ->
-                    requireOutsidePool(
-                        "server", parseHostAddress("server", server, prefix), low, high));
+            .orElseGet(() ->
+                requireOutsidePool(
+                    "server", parseHostAddress("server", server, prefix), low, high));
     return Optional.of(
         new Pool(
             low, high, prefix.length(), serverAddress, gateway, nameServers(dns), leaseSeconds));

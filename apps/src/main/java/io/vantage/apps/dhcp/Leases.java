@@ -56,11 +56,10 @@ final class Leases {
   Leases(AppMap<Lease> storedLeases, Clock clock) {
     this.storedLeases = storedLeases;
     this.clock = clock;
-    storedLeases.onChange(
-        (key, lease) -> {
-          long address = Ipv4.parse("a lease", key);
-          lease.ifPresentOrElse(value -> leases.put(address, value), () -> leases.remove(address));
-        });
+    storedLeases.onChange((key, lease) -> {
+      long address = Ipv4.parse("a lease", key);
+      lease.ifPresentOrElse(value -> leases.put(address, value), () -> leases.remove(address));
+    });
   }
 
   /**
@@ -135,12 +134,11 @@ final class Leases {
   boolean hasReachedLimit(ConnectPoint port, Pool pool) {
     long now = clock.millis();
     Set<Long> held = new HashSet<>();
-    leases.forEach(
-        (address, lease) -> {
-          if (isReserved(lease) || isJustReleased(lease)) {
-            held.add(address);
-          }
-        });
+    leases.forEach((address, lease) -> {
+      if (isReserved(lease) || isJustReleased(lease)) {
+        held.add(address);
+      }
+    });
     offers.entrySet().stream()
         .filter(it -> it.getValue().isActive(now))
         .forEach(it -> held.add(it.getKey()));
@@ -177,10 +175,8 @@ final class Leases {
     }
     Lease lease = new Lease(client, now + pool.leaseSeconds() * 1000L);
     return commit(client, address, lease, Optional.empty())
-        .whenComplete(
-            (taken, error) ->
-                offers.computeIfPresent(
-                    address, (a, given) -> given.belongsTo(client) ? null : given));
+        .whenComplete((taken, error) ->
+            offers.computeIfPresent(address, (a, given) -> given.belongsTo(client) ? null : given));
   }
 
   /** Ends a client's lease. The address remains the client's first choice. */
@@ -225,10 +221,9 @@ final class Leases {
     }
     return storedLeases
         .putIf(key, next, version)
-        .thenCompose(
-            done ->
-                done
-                    ? CompletableFuture.completedFuture(true)
-                    : commit(client, address, next, Optional.of(version)));
+        .thenCompose(done ->
+            done
+                ? CompletableFuture.completedFuture(true)
+                : commit(client, address, next, Optional.of(version)));
   }
 }

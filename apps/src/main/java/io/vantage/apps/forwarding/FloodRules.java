@@ -65,9 +65,8 @@ final class FloodRules {
     boolean isByRule =
         open.size() <= MAX_OUTPUTS
             && open.stream()
-                .allMatch(
-                    each ->
-                        each.role() == PortRole.TREE || mayFloodByRule.test(each.port().port()));
+                .allMatch(each ->
+                    each.role() == PortRole.TREE || mayFloodByRule.test(each.port().port()));
     List<Action> outputs =
         isByRule
             ? open.stream().map(each -> outputTo(each.port().port(), guarded, output)).toList()
@@ -155,17 +154,16 @@ final class FloodRules {
     ports.stream()
         .filter(FloodPort::isOpen)
         .map(port -> Match.of(Field.IN_PORT.is(port.port().port())))
-        .forEach(
-            from ->
-                rules.add(
-                    DesiredRules.rule(
-                            sw,
-                            Stage.DESTINATIONS,
-                            ForwardingLayout.TO_UNKNOWN_HOST,
-                            from,
-                            Purpose.plumbing("frames for unknown hosts"))
-                        .gotoTable(sw.table(Stage.FLOOD))
-                        .build()));
+        .forEach(from ->
+            rules.add(
+                DesiredRules.rule(
+                        sw,
+                        Stage.DESTINATIONS,
+                        ForwardingLayout.TO_UNKNOWN_HOST,
+                        from,
+                        Purpose.plumbing("frames for unknown hosts"))
+                    .gotoTable(sw.table(Stage.FLOOD))
+                    .build()));
     return rules;
   }
 

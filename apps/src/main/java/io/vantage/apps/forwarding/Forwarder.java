@@ -125,12 +125,11 @@ final class Forwarder {
   private void applySettings(Forwarding.Settings changed) {
     settings = changed;
     reconciler.setPlanner(this::plan);
-    publisher.setDesired(
-        () ->
-            Stream.concat(
-                Stream.of(new RuleLimit(changed.maxRules()))
-                    .filter(limit -> !limit.equals(RuleLimit.DEFAULT)),
-                detours.detours()));
+    publisher.setDesired(() ->
+        Stream.concat(
+            Stream.of(new RuleLimit(changed.maxRules()))
+                .filter(limit -> !limit.equals(RuleLimit.DEFAULT)),
+            detours.detours()));
   }
 
   // ---- rules, on the app's thread
@@ -190,27 +189,25 @@ final class Forwarder {
   private boolean onMiss(PacketIn packet, Switch from) {
     EthernetFrame.parse(packet.data())
         .filter(frame -> !EthernetHeader.isLinkLocal(frame.dst().value()))
-        .ifPresent(
-            frame -> {
-              learner.learn(frame, packet.receivedAt(), from);
-              missed.handle(frame, packet, from);
-            });
+        .ifPresent(frame -> {
+          learner.learn(frame, packet.receivedAt(), from);
+          missed.handle(frame, packet, from);
+        });
     return true;
   }
 
   private boolean onCopy(PacketIn packet, Switch from) {
     ConnectPoint port = packet.receivedAt();
     EthernetFrame.parse(packet.data())
-        .ifPresent(
-            frame -> {
-              context
-                  .network()
-                  .topology()
-                  .hostSeenFrom(port.dpid(), new HostKey(frame.src(), frame.vlan()))
-                  .filter(host -> host.location().equals(port))
-                  .ifPresent(host -> need(port, host));
-              learner.learnWhenSettled(frame, packet, from);
-            });
+        .ifPresent(frame -> {
+          context
+              .network()
+              .topology()
+              .hostSeenFrom(port.dpid(), new HostKey(frame.src(), frame.vlan()))
+              .filter(host -> host.location().equals(port))
+              .ifPresent(host -> need(port, host));
+          learner.learnWhenSettled(frame, packet, from);
+        });
     return true;
   }
 

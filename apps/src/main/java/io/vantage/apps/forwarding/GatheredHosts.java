@@ -42,20 +42,19 @@ record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements In
             () -> delay(recent.get()),
             () -> List.copyOf(waiting).stream().filter(waiting::remove).forEach(rules::request));
     context.reportPendingWork(() -> !waiting.isEmpty());
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.HostChanged changed) {
-            if (isUrgent(changed, recent.get(), context.rules())) {
-              rules.request(HostKey.of(changed.host()));
-            } else if (!demand.isTooLarge()) {
-              waiting.add(HostKey.of(changed.host()));
-              task.request();
-            } else if (demand.mayHaveHosts(changed.host().location().dpid())) {
-              // Its first rules on demand may be on their way, and lack this change.
-              rules.request(changed.host().location().dpid(), HostKey.of(changed.host()));
-            }
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      if (event instanceof NetworkEvent.HostChanged changed) {
+        if (isUrgent(changed, recent.get(), context.rules())) {
+          rules.request(HostKey.of(changed.host()));
+        } else if (!demand.isTooLarge()) {
+          waiting.add(HostKey.of(changed.host()));
+          task.request();
+        } else if (demand.mayHaveHosts(changed.host().location().dpid())) {
+          // Its first rules on demand may be on their way, and lack this change.
+          rules.request(changed.host().location().dpid(), HostKey.of(changed.host()));
+        }
+      }
+    });
   }
 
   private static Duration delay(Topology topology) {

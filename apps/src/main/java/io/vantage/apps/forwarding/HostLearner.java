@@ -54,10 +54,9 @@ final class HostLearner {
     topology
         .hostSeenFrom(from.id(), new HostKey(frame.src(), frame.vlan()))
         .filter(host -> host.location().dpid().equals(from.id()) && sw.hasAllTables())
-        .ifPresent(
-            host ->
-                SourceRules.unknownFamilies(host).stream()
-                    .filter(family -> family.fields().contains(Field.ETH_TYPE.is(frame.ethType())))
-                    .forEach(family -> from.installEphemeral(new SourceRules(sw).mute(family))));
+        .ifPresent(host ->
+            SourceRules.unknownFamilies(host).stream()
+                .filter(family -> family.fields().contains(Field.ETH_TYPE.is(frame.ethType())))
+                .forEach(family -> from.installEphemeral(new SourceRules(sw).mute(family))));
   }
 }

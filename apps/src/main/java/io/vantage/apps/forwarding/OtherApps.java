@@ -53,10 +53,9 @@ record OtherApps(
   /** Returns the ports of a switch whose flooded frames must pass the firewall. */
   Set<Integer> filteredPortsOf(SwitchInfo sw, Topology topology) {
     return topology.portsOf(sw.id()).stream()
-        .filter(
-            port ->
-                sw.hasOvsExtensions()
-                    && filteredPorts.all().contains(new FilteredPort(port.connectPoint())))
+        .filter(port ->
+            sw.hasOvsExtensions()
+                && filteredPorts.all().contains(new FilteredPort(port.connectPoint())))
         .map(Port::number)
         .collect(Collectors.toSet());
   }

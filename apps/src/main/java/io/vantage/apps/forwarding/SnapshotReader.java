@@ -77,19 +77,18 @@ final class SnapshotReader implements Input {
   @Override
   public void watch(InternalContext app, Recomputation rules) {
     published.affecting((detour, outdated) -> onChange.run()).watch(app, rules);
-    app.onEvent(
-        (partition, index, event) -> {
-          boolean changesMetrics =
-              LinkMeasurement.isChangedBy(event)
-                  || event instanceof NetworkEvent.ConfigurationChanged
-                  || event instanceof NetworkEvent.PartitionRestored;
-          if (changesMetrics) {
-            metrics = new Object();
-          }
-          if (changesMetrics || SharedPorts.isChangedBy(event) || stored.mayChangeFlooding(event)) {
-            onChange.run();
-          }
-        });
+    app.onEvent((partition, index, event) -> {
+      boolean changesMetrics =
+          LinkMeasurement.isChangedBy(event)
+              || event instanceof NetworkEvent.ConfigurationChanged
+              || event instanceof NetworkEvent.PartitionRestored;
+      if (changesMetrics) {
+        metrics = new Object();
+      }
+      if (changesMetrics || SharedPorts.isChangedBy(event) || stored.mayChangeFlooding(event)) {
+        onChange.run();
+      }
+    });
   }
 
   Snapshot take(Topology topology, Forwarding.Settings settings) {

@@ -55,23 +55,18 @@ final class StoredRules implements Installed {
                     || rules.on(dpid, FloodPort::isStoredIn).findAny().isEmpty());
     draining = new ExpiringSet<>(MAX_DRAINING, Transition.DRAIN_TIME, context::nanoTime);
     detoursChangedNanos = context.nanoTime();
-    context.onEvent(
-        (partition, index, event) -> {
-          rules
-              .changedBy(event)
-              .flatMap(entry -> ForwardingLayout.destinationOf(entry.rule()))
-              .ifPresent(draining::renew);
-          if (rules
-              .changedBy(event)
-              .map(FlowEntry::rule)
-              .filter(DetourRules::isOfDetour)
-              .isPresent()) {
-            detoursChangedNanos = context.nanoTime();
-          }
-          if (mayChangeFlooding(event)) {
-            version = new Object();
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      rules
+          .changedBy(event)
+          .flatMap(entry -> ForwardingLayout.destinationOf(entry.rule()))
+          .ifPresent(draining::renew);
+      if (rules.changedBy(event).map(FlowEntry::rule).filter(DetourRules::isOfDetour).isPresent()) {
+        detoursChangedNanos = context.nanoTime();
+      }
+      if (mayChangeFlooding(event)) {
+        version = new Object();
+      }
+    });
   }
 
   /** Returns whether an event may change the roles of ports, or the detours of failed links. */
@@ -132,14 +127,13 @@ final class StoredRules implements Installed {
   public Optional<GroupUse> groupUse(ConnectPoint port) {
     return DetourRules.groupAt(port, context.network())
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
-        .map(
-            any -> {
-              Set<String> owners = ProtectedPorts.users(port, context.network());
-              if (owners.isEmpty()) {
-                return GroupUse.NOBODY;
-              }
-              return owners.contains(context.name()) ? GroupUse.OWN_RULES : GroupUse.OTHERS_ONLY;
-            });
+        .map(any -> {
+          Set<String> owners = ProtectedPorts.users(port, context.network());
+          if (owners.isEmpty()) {
+            return GroupUse.NOBODY;
+          }
+          return owners.contains(context.name()) ? GroupUse.OWN_RULES : GroupUse.OTHERS_ONLY;
+        });
   }
 
   @Override

@@ -54,22 +54,20 @@ public final class Fragments implements InternalApp {
   public void start(InternalContext context) {
     RuleReconciler.onLeader(context)
         .dependsOn(
-            Input.events(
-                event ->
-                    event instanceof NetworkEvent.FlowChanged changed
-                        && needsFragmentRule(changed.entry())))
-        .setDesired(
-            (sw, topology) -> {
-              if (context.network().flows(sw.id(), Fragments::needsFragmentRule).isEmpty()) {
-                return DesiredRules.of(List.of());
-              }
-              List<FlowRule> others =
-                  context.network().flows(sw.id(), Fragments::isAddedOrPending).stream()
-                      .map(FlowEntry::rule)
-                      .filter(rule -> !rule.owner().equals(NAME) && isCovered(rule))
-                      .toList();
-              return DesiredRules.of(new FragmentRules(sw, Stage.FORWARDING).forRules(others));
-            });
+            Input.events(event ->
+                event instanceof NetworkEvent.FlowChanged changed
+                    && needsFragmentRule(changed.entry())))
+        .setDesired((sw, topology) -> {
+          if (context.network().flows(sw.id(), Fragments::needsFragmentRule).isEmpty()) {
+            return DesiredRules.of(List.of());
+          }
+          List<FlowRule> others =
+              context.network().flows(sw.id(), Fragments::isAddedOrPending).stream()
+                  .map(FlowEntry::rule)
+                  .filter(rule -> !rule.owner().equals(NAME) && isCovered(rule))
+                  .toList();
+          return DesiredRules.of(new FragmentRules(sw, Stage.FORWARDING).forRules(others));
+        });
     FragmentTracker datagrams = new FragmentTracker(context::nanoTime);
     context.intercept((packet, from) -> labelAndSendBack(packet, from, datagrams));
   }

@@ -104,10 +104,9 @@ final class Installation {
   /** Returns whether the existing rules include all actions of the given rules. */
   boolean covers(Collection<FlowRule> desired) {
     return desired.stream()
-        .allMatch(
-            rule ->
-                rules.containsKey(rule.key())
-                    && rules.get(rule.key()).actions().containsAll(rule.actions()));
+        .allMatch(rule ->
+            rules.containsKey(rule.key())
+                && rules.get(rule.key()).actions().containsAll(rule.actions()));
   }
 
   /** Returns whether the existing rules forward all packets that the given ones would drop. */
@@ -129,13 +128,12 @@ final class Installation {
   boolean outputsToDownPort(Topology topology) {
     return groups.isEmpty()
         && rules.values().stream()
-            .flatMap(
-                rule ->
-                    rule.actions().stream()
-                        .filter(Action.Output.class::isInstance)
-                        .map(to -> ((Action.Output) to).port())
-                        .filter(PortNumbers::isOrdinary)
-                        .map(port -> new ConnectPoint(rule.dpid(), port)))
+            .flatMap(rule ->
+                rule.actions().stream()
+                    .filter(Action.Output.class::isInstance)
+                    .map(to -> ((Action.Output) to).port())
+                    .filter(PortNumbers::isOrdinary)
+                    .map(port -> new ConnectPoint(rule.dpid(), port)))
             .anyMatch(output -> !topology.isUp(output));
   }
 

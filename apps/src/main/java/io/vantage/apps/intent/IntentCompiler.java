@@ -141,11 +141,10 @@ public final class IntentCompiler {
   private Stream<FlowRule> dropRules() {
     if (intent instanceof Intent.HostToHost pair) {
       return Stream.of(pair, pair.reversed())
-          .flatMap(
-              direction ->
-                  locationOf(direction.a(), topology).stream()
-                      .flatMap(location -> topology.portAndNeighbours(location).stream())
-                      .flatMap(port -> dropRules(direction.selector(), port)));
+          .flatMap(direction ->
+              locationOf(direction.a(), topology).stream()
+                  .flatMap(location -> topology.portAndNeighbours(location).stream())
+                  .flatMap(port -> dropRules(direction.selector(), port)));
     }
     return (intent instanceof Intent.PointToPoint pair
             ? Stream.of(pair.ingress())
@@ -327,16 +326,15 @@ public final class IntentCompiler {
     boolean usesDetours =
         !intent.constraints().forbidsPaths()
             && added.stream().allMatch(route -> route.backup().isEmpty());
-    hops.forEach(
-        (in, hop) -> {
-          List<FlowRule> layer = layers.computeIfAbsent(hop.linksToEgress, n -> new ArrayList<>());
-          FlowRule rule = rule(selector, in, actions(hop, usesDetours));
-          layer.add(rule);
-          if (keepsPriorityTags(rule, selector)
-              && added.stream().anyMatch(route -> route.path().from().equals(in))) {
-            layer.add(untagging(rule));
-          }
-        });
+    hops.forEach((in, hop) -> {
+      List<FlowRule> layer = layers.computeIfAbsent(hop.linksToEgress, n -> new ArrayList<>());
+      FlowRule rule = rule(selector, in, actions(hop, usesDetours));
+      layer.add(rule);
+      if (keepsPriorityTags(rule, selector)
+          && added.stream().anyMatch(route -> route.path().from().equals(in))) {
+        layer.add(untagging(rule));
+      }
+    });
     routes.addAll(added);
     List<Link> links = added.stream().flatMap(Route::links).toList();
     reservations = reservations.plus(Reservations.on(links, intent.constraints().bandwidthMbps()));
@@ -424,11 +422,10 @@ public final class IntentCompiler {
       return List.of(new Action.ToGroup(hop.failoverGroup.getAsInt()));
     }
     return hop.outputPorts.stream()
-        .map(
-            port ->
-                usesDetours && protectedPorts.contains(port)
-                    ? ProtectedPorts.output(port.port())
-                    : new Action.Output(port.port()))
+        .map(port ->
+            usesDetours && protectedPorts.contains(port)
+                ? ProtectedPorts.output(port.port())
+                : new Action.Output(port.port()))
         .toList();
   }
 

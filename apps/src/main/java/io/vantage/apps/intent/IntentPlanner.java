@@ -134,10 +134,9 @@ final class IntentPlanner {
           statuses.get(managed.key).filter(status -> status.version() == managed.version());
       // While an intent is being installed, its rules may belong to the old routes or to the new
       // ones, so the routes in its status are not reliable.
-      reported.ifPresent(
-          status ->
-              managed.setInstalledRoutes(
-                  status.state() == State.INSTALLED ? status.routes() : List.of()));
+      reported.ifPresent(status ->
+          managed.setInstalledRoutes(
+              status.state() == State.INSTALLED ? status.routes() : List.of()));
       Optional<IntentStatus> healthy = reported.filter(status -> status.state() != State.FAILED);
       List<Route> routes = healthy.map(IntentStatus::routes).orElse(List.of());
       Compilation result = routes.isEmpty() ? Installable.NOTHING : compileWith(managed, routes);

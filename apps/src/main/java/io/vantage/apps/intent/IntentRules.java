@@ -49,18 +49,15 @@ final class IntentRules {
     }
     for (Group group : stored.groups()) {
       IntentId.ofGroup(group.id())
-          .ifPresent(
-              id ->
-                  byIntent.merge(
-                      id, new DesiredRules(List.of(), List.of(), List.of(group)), union));
+          .ifPresent(id ->
+              byIntent.merge(id, new DesiredRules(List.of(), List.of(), List.of(group)), union));
     }
     byIntent.values().forEach(each -> apply(new RuleChanges(each, DesiredRules.NOTHING)));
-    reconciler.setDesired(
-        (sw, topology) ->
-            new DesiredRules(
-                List.copyOf(rules.row(sw.id()).values()),
-                List.of(),
-                List.copyOf(groups.row(sw.id()).values())));
+    reconciler.setDesired((sw, topology) ->
+        new DesiredRules(
+            List.copyOf(rules.row(sw.id()).values()),
+            List.of(),
+            List.copyOf(groups.row(sw.id()).values())));
     return byIntent;
   }
 

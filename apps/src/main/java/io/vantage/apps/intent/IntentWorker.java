@@ -55,24 +55,20 @@ final class IntentWorker {
   }
 
   void start() {
-    intents.onChange(
-        (key, intent) -> {
-          changedKeys.add(key);
-          planTask.request();
-        });
-    context.onEvent(
-        (partition, index, event) -> {
-          if (ProtectedPorts.isChangedBy(event)
-              || event instanceof NetworkEvent.PartitionRestored) {
-            haveDetoursChanged.set(true);
-          }
-        });
-    planTask.runOn(
-        event ->
-            (CoalescingTask.isTopologyChange(event)
-                    || event instanceof NetworkEvent.GroupChanged
-                    || context.rules().changedBy(event).isPresent())
-                && context.leadsCluster());
+    intents.onChange((key, intent) -> {
+      changedKeys.add(key);
+      planTask.request();
+    });
+    context.onEvent((partition, index, event) -> {
+      if (ProtectedPorts.isChangedBy(event) || event instanceof NetworkEvent.PartitionRestored) {
+        haveDetoursChanged.set(true);
+      }
+    });
+    planTask.runOn(event ->
+        (CoalescingTask.isTopologyChange(event)
+                || event instanceof NetworkEvent.GroupChanged
+                || context.rules().changedBy(event).isPresent())
+            && context.leadsCluster());
     context.every(TIMEOUT_CHECK_INTERVAL, this::plan);
     context.onClusterLeader(this::plan);
   }

@@ -134,10 +134,8 @@ final class ManagedIntent {
    */
   private static boolean areIntact(List<Route> routes, Topology topology) {
     return routes.stream()
-        .allMatch(
-            route ->
-                route.paths().stream()
-                    .anyMatch(path -> topology.links().containsAll(path.links())));
+        .allMatch(route ->
+            route.paths().stream().anyMatch(path -> topology.links().containsAll(path.links())));
   }
 
   /**

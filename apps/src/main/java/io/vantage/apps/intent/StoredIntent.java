@@ -42,12 +42,9 @@ public record StoredIntent(Optional<Intent> intent, Optional<String> app, String
   public static List<NetworkCommand> removalOfAll(NetworkView view, String app) {
     return view.states(Intent.OWNER, StateKey.ofMap(Intents.MAP)).values().stream()
         .filter(entry -> IntentCodec.decode(entry.value()).app.equals(Optional.of(app)))
-        .<NetworkCommand>map(
-            entry ->
-                new NetworkCommand.RemoveState(
-                    view.partitionOf(entry.key()),
-                    entry.key(),
-                    NetworkCommand.PutState.ANY_VERSION))
+        .<NetworkCommand>map(entry ->
+            new NetworkCommand.RemoveState(
+                view.partitionOf(entry.key()), entry.key(), NetworkCommand.PutState.ANY_VERSION))
         .toList();
   }
 }

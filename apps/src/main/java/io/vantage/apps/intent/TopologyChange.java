@@ -58,11 +58,8 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
     return route.endpoints().stream().anyMatch(this::isDegraded)
         || route
             .links()
-            .anyMatch(
-                link ->
-                    !after.links().contains(link)
-                        || isDegraded(link.from())
-                        || isDegraded(link.to()));
+            .anyMatch(link ->
+                !after.links().contains(link) || isDegraded(link.from()) || isDegraded(link.to()));
   }
 
   /**

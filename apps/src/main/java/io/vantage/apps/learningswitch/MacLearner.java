@@ -79,17 +79,16 @@ final class MacLearner {
   }
 
   void start() {
-    context.onEvent(
-        (partition, index, event) -> {
-          // Switch events count too, because a disconnected switch leaves the spanning tree
-          // although its links stay.
-          if (event instanceof NetworkEvent.LinkChanged
-              || event instanceof NetworkEvent.SwitchChanged
-              || SharedPorts.isChangedBy(event)) {
-            topologyVersion.incrementAndGet();
-            flushTask.request();
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      // Switch events count too, because a disconnected switch leaves the spanning tree
+      // although its links stay.
+      if (event instanceof NetworkEvent.LinkChanged
+          || event instanceof NetworkEvent.SwitchChanged
+          || SharedPorts.isChangedBy(event)) {
+        topologyVersion.incrementAndGet();
+        flushTask.request();
+      }
+    });
     context.every(Duration.ofSeconds(HARD_TIMEOUT_SECONDS), generation::incrementAndGet);
     context.onPacketIn(PacketKind.ORDINARY, this::handle);
     // The rules of an earlier instance of the app may use links that have changed since.

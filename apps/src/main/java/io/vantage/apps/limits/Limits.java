@@ -155,18 +155,17 @@ public final class Limits implements InternalApp {
               settings.limits,
               Lists.transform(limits, Limit::cookie),
               limits.stream().map(Limit::traffic));
-          policy.reconciler.setDesired(
-              (sw, topology) -> {
-                boolean isEdgeSwitch = Policy.isAtEdge(context, sw, topology, Port::up);
-                Predicate<Limit> applies =
-                    limit ->
-                        limit
-                            .traffic
-                            .host()
-                            .map(host -> policy.hosts.switchesOf(host).contains(sw.id()))
-                            .orElse(isEdgeSwitch);
-                return desiredRules(context, sw, limits.stream().filter(applies).toList(), policy);
-              });
+          policy.reconciler.setDesired((sw, topology) -> {
+            boolean isEdgeSwitch = Policy.isAtEdge(context, sw, topology, Port::up);
+            Predicate<Limit> applies =
+                limit ->
+                    limit
+                        .traffic
+                        .host()
+                        .map(host -> policy.hosts.switchesOf(host).contains(sw.id()))
+                        .orElse(isEdgeSwitch);
+            return desiredRules(context, sw, limits.stream().filter(applies).toList(), policy);
+          });
         });
   }
 
@@ -179,9 +178,8 @@ public final class Limits implements InternalApp {
     Map<Long, Set<Integer>> meterIdsByCookie = new HashMap<>();
     for (FlowRule rule : before.rules()) {
       rule.meter()
-          .ifPresent(
-              id ->
-                  meterIdsByCookie.computeIfAbsent(rule.cookie(), any -> new TreeSet<>()).add(id));
+          .ifPresent(id ->
+              meterIdsByCookie.computeIfAbsent(rule.cookie(), any -> new TreeSet<>()).add(id));
     }
     Set<Meter> ownMeters = new HashSet<>(before.meters());
     Set<Integer> allMeterIds =

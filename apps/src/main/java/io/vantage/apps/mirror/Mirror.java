@@ -69,19 +69,17 @@ public final class Mirror implements InternalApp {
       findings.checkPortExists(to);
       findings
           .peerPortOf(to)
-          .ifPresent(
-              peer ->
-                  findings.error(
-                      "port "
-                          + to
-                          + " has a link to "
-                          + peer
-                          + ", so receivers would get every packet twice. Nothing is copied"));
+          .ifPresent(peer ->
+              findings.error(
+                  "port "
+                      + to
+                      + " has a link to "
+                      + peer
+                      + ", so receivers would get every packet twice. Nothing is copied"));
       spec.traffic()
-          .ifPresent(
-              traffic ->
-                  findings.checkSelector(
-                      traffic, "only that address is copied, on the analyser's switch"));
+          .ifPresent(traffic ->
+              findings.checkSelector(
+                  traffic, "only that address is copied, on the analyser's switch"));
       if (spec.isAnalyserAMirroredHost(findings.topology())) {
         findings.error(
             "the host itself is at port "
@@ -126,13 +124,12 @@ public final class Mirror implements InternalApp {
           // The rules of all switches depend on the same paths, so the paths are computed once per
           // topology.
           AtomicReference<MirrorRules> cached = new AtomicReference<>();
-          policy.reconciler.setDesired(
-              (sw, topology) -> {
-                if (cached.get() == null || !cached.get().isFor(topology)) {
-                  cached.set(new MirrorRules(mirrors, policy, topology));
-                }
-                return DesiredRules.of(cached.get().rulesFor(sw));
-              });
+          policy.reconciler.setDesired((sw, topology) -> {
+            if (cached.get() == null || !cached.get().isFor(topology)) {
+              cached.set(new MirrorRules(mirrors, policy, topology));
+            }
+            return DesiredRules.of(cached.get().rulesFor(sw));
+          });
         });
     context.intercept(new PacketOutCopies(context));
   }

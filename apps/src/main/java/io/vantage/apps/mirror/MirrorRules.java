@@ -141,29 +141,28 @@ final class MirrorRules {
       return;
     }
     nextHop(sw.id(), spec.to())
-        .ifPresent(
-            port -> {
-              // A packet may arrive on the port that leads to the analyser. A switch sends a frame
-              // out of its ingress port only with the special port IN_PORT, so these packets need
-              // rules of their own. These rules must be a separate entry of the RuleList, to get a
-              // higher priority. Entries are identified by their cookie, so one bit of the cookie
-              // is flipped.
-              List<Match> fromNextHop =
-                  matches.stream().map(match -> match.and(Field.IN_PORT.is(port))).toList();
-              long inPortCookie = spec.cookie() ^ 1;
-              list.add(
-                  inPortCookie,
-                  purpose,
-                  fromNextHop,
-                  rule ->
-                      rule.actions(outputWithMirrorTag(spec, PortNumbers.IN_PORT))
-                          .gotoTable(nextTable));
-              list.add(
-                  spec.cookie(),
-                  purpose,
-                  matches,
-                  rule -> rule.actions(outputWithMirrorTag(spec, port)).gotoTable(nextTable));
-            });
+        .ifPresent(port -> {
+          // A packet may arrive on the port that leads to the analyser. A switch sends a frame
+          // out of its ingress port only with the special port IN_PORT, so these packets need
+          // rules of their own. These rules must be a separate entry of the RuleList, to get a
+          // higher priority. Entries are identified by their cookie, so one bit of the cookie
+          // is flipped.
+          List<Match> fromNextHop =
+              matches.stream().map(match -> match.and(Field.IN_PORT.is(port))).toList();
+          long inPortCookie = spec.cookie() ^ 1;
+          list.add(
+              inPortCookie,
+              purpose,
+              fromNextHop,
+              rule ->
+                  rule.actions(outputWithMirrorTag(spec, PortNumbers.IN_PORT))
+                      .gotoTable(nextTable));
+          list.add(
+              spec.cookie(),
+              purpose,
+              matches,
+              rule -> rule.actions(outputWithMirrorTag(spec, port)).gotoTable(nextTable));
+        });
   }
 
   private List<Action> outputWithMirrorTag(MirrorSpec spec, int port) {
@@ -197,20 +196,19 @@ final class MirrorRules {
     }
     rules.add(
         rule(sw, Stage.ACCESS, TableLayout.REMOTE_MIRROR_PRIORITY, Match.of(MIRROR_VLAN)).build());
-    pcpByRemoteAnalyser.forEach(
-        (to, pcp) -> {
-          FlowRule.Builder rule =
-              rule(
-                  sw,
-                  Stage.MIRRORS,
-                  TableLayout.REMOTE_MIRROR_PRIORITY + 3,
-                  Match.of(MIRROR_VLAN, Field.VLAN_PCP.is(pcp)));
-          if (to.dpid().equals(sw.id())) {
-            rules.add(rule.actions(new Action.PopVlan(), new Action.Output(to.port())).build());
-          } else {
-            nextHop(sw.id(), to).ifPresent(port -> rules.add(rule.output(port).build()));
-          }
-        });
+    pcpByRemoteAnalyser.forEach((to, pcp) -> {
+      FlowRule.Builder rule =
+          rule(
+              sw,
+              Stage.MIRRORS,
+              TableLayout.REMOTE_MIRROR_PRIORITY + 3,
+              Match.of(MIRROR_VLAN, Field.VLAN_PCP.is(pcp)));
+      if (to.dpid().equals(sw.id())) {
+        rules.add(rule.actions(new Action.PopVlan(), new Action.Output(to.port())).build());
+      } else {
+        nextHop(sw.id(), to).ifPresent(port -> rules.add(rule.output(port).build()));
+      }
+    });
     rules.add(
         rule(sw, Stage.MIRRORS, TableLayout.REMOTE_MIRROR_PRIORITY + 2, Match.of(MIRROR_VLAN))
             .build());

@@ -90,10 +90,9 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
         || (prefix.isPresent()
             && other
                 .prefix
-                .filter(
-                    theirs ->
-                        theirs.length() >= prefix.get().length()
-                            && prefix.get().contains(theirs.address()))
+                .filter(theirs ->
+                    theirs.length() >= prefix.get().length()
+                        && prefix.get().contains(theirs.address()))
                 .isPresent());
   }
 

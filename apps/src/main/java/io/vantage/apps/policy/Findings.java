@@ -179,17 +179,16 @@ public final class Findings {
   public void requireAddressUnclaimed(InetAddress address, int vlan, String app) {
     virtualAddresses
         .get()
-        .forEach(
-            (taken, owner) -> {
-              if (taken.address().equals(address) && taken.vlan() == vlan && !owner.equals(app)) {
-                error(
-                    "the app "
-                        + owner
-                        + " already has the address "
-                        + IpPrefix.of(address)
-                        + ". Choose another one");
-              }
-            });
+        .forEach((taken, owner) -> {
+          if (taken.address().equals(address) && taken.vlan() == vlan && !owner.equals(app)) {
+            error(
+                "the app "
+                    + owner
+                    + " already has the address "
+                    + IpPrefix.of(address)
+                    + ". Choose another one");
+          }
+        });
   }
 
   private static String limitationOf(SwitchInfo sw) {

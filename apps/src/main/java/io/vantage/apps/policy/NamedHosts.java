@@ -82,15 +82,13 @@ public final class NamedHosts implements Input {
                 rules.request();
               }
             });
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.HostChanged changed) {
-            // This may be an apply thread, which must not wait for the topology.
-            Collections.addAll(
-                changedPorts, changed.host().location(), changed.before().location());
-            check.request();
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      if (event instanceof NetworkEvent.HostChanged changed) {
+        // This may be an apply thread, which must not wait for the topology.
+        Collections.addAll(changedPorts, changed.host().location(), changed.before().location());
+        check.request();
+      }
+    });
   }
 
   /** Returns whether the hosts at a port with a link have changed since the last call. */
@@ -110,12 +108,11 @@ public final class NamedHosts implements Input {
     lastSeen =
         named.stream()
             .flatMap(host -> entries(host, topology))
-            .flatMap(
-                host ->
-                    Stream.concat(
-                        topology.hostsWith(host.mac()).stream(),
-                        host.addresses().stream()
-                            .flatMap(address -> topology.hostsWith(address).stream())))
+            .flatMap(host ->
+                Stream.concat(
+                    topology.hostsWith(host.mac()).stream(),
+                    host.addresses().stream()
+                        .flatMap(address -> topology.hostsWith(address).stream())))
             .toList();
     return !lastSeen.equals(before);
   }
@@ -171,11 +168,10 @@ public final class NamedHosts implements Input {
     return Stream.concat(
             topology.hostsWith(claimant.mac()).stream(), topology.displacedHosts().stream())
         .filter(other -> other.mac().equals(claimant.mac()) && !named.includes(other))
-        .anyMatch(
-            other ->
-                !other.location().equals(claimant.location())
-                    || Math.abs(context.clock().millis() - other.sinceMillis())
-                        < MOVE_CHECK_TIME.toMillis());
+        .anyMatch(other ->
+            !other.location().equals(claimant.location())
+                || Math.abs(context.clock().millis() - other.sinceMillis())
+                    < MOVE_CHECK_TIME.toMillis());
   }
 
   /**
@@ -233,13 +229,12 @@ public final class NamedHosts implements Input {
       return;
     }
     storedMacs.all().keySet().stream()
-        .filter(
-            key ->
-                key.startsWith(SOLE_OWNER)
-                    ? topology()
-                        .hostsWith(IpPrefix.parse(key.substring(SOLE_OWNER.length())).address())
-                        .isEmpty()
-                    : !addressesInSettings.containsKey(key))
+        .filter(key ->
+            key.startsWith(SOLE_OWNER)
+                ? topology()
+                    .hostsWith(IpPrefix.parse(key.substring(SOLE_OWNER.length())).address())
+                    .isEmpty()
+                : !addressesInSettings.containsKey(key))
         .forEach(storedMacs::remove);
     searched.retainAll(new HashSet<>(addressesInSettings.values()));
     List<InetAddress> unseen =

@@ -98,9 +98,8 @@ public final class Policy {
     return topology.portsOf(sw.id()).stream()
         .filter(port -> filter.test(port) && PortNumbers.mayHaveHost(port.number()))
         .map(port -> new ConnectPoint(sw.id(), port.number()))
-        .anyMatch(
-            port ->
-                context.paths().isEdge(port)
-                    || !topology.hostsAt(context.paths().designatedPort(port)).isEmpty());
+        .anyMatch(port ->
+            context.paths().isEdge(port)
+                || !topology.hostsAt(context.paths().designatedPort(port)).isEmpty());
   }
 }

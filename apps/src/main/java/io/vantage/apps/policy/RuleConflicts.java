@@ -40,30 +40,27 @@ public record RuleConflicts(NetworkView view) {
     Stream<String> withFirewall =
         added.stream()
             .filter(rule -> rule.table() == Stage.ACCESS.ordinal() && !rule.isTableMiss())
-            .flatMap(
-                rule ->
-                    firewalls
-                        .computeIfAbsent(
-                            rule.dpid(),
-                            dpid ->
-                                inForce(
-                                        dpid,
-                                        line ->
-                                            line.table() == rule.table()
-                                                && (RuleList.isPolicyRule(line)
-                                                    || Policy.blocks(line)))
-                                    .toList())
-                        .stream()
-                        .flatMap(line -> contradiction(rule, line).stream()));
+            .flatMap(rule ->
+                firewalls
+                    .computeIfAbsent(
+                        rule.dpid(),
+                        dpid ->
+                            inForce(
+                                    dpid,
+                                    line ->
+                                        line.table() == rule.table()
+                                            && (RuleList.isPolicyRule(line) || Policy.blocks(line)))
+                                .toList())
+                    .stream()
+                    .flatMap(line -> contradiction(rule, line).stream()));
     Stream<String> shadowed =
         added.stream()
             .limit(MAX_CHECKED)
             .filter(rule -> rule.owner().equals(typist))
-            .flatMap(
-                rule ->
-                    inForce(rule.dpid(), other -> shadows(other, rule))
-                        .limit(1)
-                        .map(other -> shadowWarning(rule, other)));
+            .flatMap(rule ->
+                inForce(rule.dpid(), other -> shadows(other, rule))
+                    .limit(1)
+                    .map(other -> shadowWarning(rule, other)));
     return Stream.concat(withFirewall.distinct(), shadowed.limit(MAX_WARNINGS)).toList();
   }
 
@@ -145,10 +142,9 @@ public record RuleConflicts(NetworkView view) {
     return rule.gotoTable().isEmpty()
         && rule.purpose().kind() == Purpose.Kind.REQUESTED
         && rule.actions().stream()
-            .anyMatch(
-                action ->
-                    action instanceof Action.ToGroup
-                        || (action instanceof Action.Output output
-                            && output.port() != PortNumbers.CONTROLLER));
+            .anyMatch(action ->
+                action instanceof Action.ToGroup
+                    || (action instanceof Action.Output output
+                        && output.port() != PortNumbers.CONTROLLER));
   }
 }

@@ -44,12 +44,10 @@ public final class SecondPass {
   /** Returns the rules that a switch needs before the first packet takes a second pass. */
   public static List<FlowRule> rules(SwitchInfo sw) {
     return SKIPPED.stream()
-        .map(
-            stage ->
-                DesiredRules.rule(
-                        sw, stage, TableLayout.SECOND_PASS_PRIORITY, Match.of(MARKED), SKIP)
-                    .gotoTable(sw.tableAfter(stage))
-                    .build())
+        .map(stage ->
+            DesiredRules.rule(sw, stage, TableLayout.SECOND_PASS_PRIORITY, Match.of(MARKED), SKIP)
+                .gotoTable(sw.tableAfter(stage))
+                .build())
         .toList();
   }
 

@@ -201,12 +201,11 @@ public record TrafficSelector(
     fields.add(v4 ? MatchField.IPV4 : MatchField.IPV6);
     protocol.ifPresent(fields::add);
     // A switch sees type 0 in all fragments, so they are left to the fragment rules.
-    icmpType.ifPresent(
-        type ->
-            Collections.addAll(
-                fields,
-                (v4 ? Field.ICMPV4_TYPE : Field.ICMPV6_TYPE).is(type),
-                Field.IP_FRAG.parse("no")));
+    icmpType.ifPresent(type ->
+        Collections.addAll(
+            fields,
+            (v4 ? Field.ICMPV4_TYPE : Field.ICMPV6_TYPE).is(type),
+            Field.IP_FRAG.parse("no")));
     boolean tcp = protocol.equals(TCP);
     List<List<MatchField>> ports = new ArrayList<>();
     srcPort.ifPresent(range -> ports.add(range.conditions(tcp ? Field.TCP_SRC : Field.UDP_SRC)));
@@ -236,11 +235,9 @@ public record TrafficSelector(
         && covers(dstPort, other.dstPort, PortRange::covers)
         && covers(icmpType, other.icmpType, Object::equals)
         && other.directions().stream()
-            .allMatch(
-                theirs ->
-                    directions().stream()
-                        .anyMatch(
-                            mine -> mine.src.covers(theirs.src) && mine.dst.covers(theirs.dst)));
+            .allMatch(theirs ->
+                directions().stream()
+                    .anyMatch(mine -> mine.src.covers(theirs.src) && mine.dst.covers(theirs.dst)));
   }
 
   private static <T> boolean covers(

@@ -28,12 +28,11 @@ final class BindingUpdates implements Recomputation {
     this.bindings = bindings;
     this.task = CoalescingTask.paced(context, Duration.ZERO, this::update);
     Input.PORTS.watch(context, this);
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.HostChanged changed) {
-            request(changed.host().location().dpid());
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      if (event instanceof NetworkEvent.HostChanged changed) {
+        request(changed.host().location().dpid());
+      }
+    });
     context.onMastered(this::request);
     context.every(AUDIT_INTERVAL, this::request);
     context.reportPendingWork(task::isRequested);

@@ -51,13 +51,12 @@ final class Bindings implements Input {
 
   @Override
   public void watch(InternalContext app, Recomputation rules) {
-    stored.onChange(
-        (address, binding) -> {
-          Binding before =
-              binding.isPresent() ? learned.put(address, binding.get()) : learned.remove(address);
-          Stream.concat(Stream.ofNullable(before), binding.stream())
-              .forEach(each -> rules.request(each.port().dpid()));
-        });
+    stored.onChange((address, binding) -> {
+      Binding before =
+          binding.isPresent() ? learned.put(address, binding.get()) : learned.remove(address);
+      Stream.concat(Stream.ofNullable(before), binding.stream())
+          .forEach(each -> rules.request(each.port().dpid()));
+    });
   }
 
   private Stream<PortLine> linesOf(ConnectPoint port) {
@@ -115,12 +114,11 @@ final class Bindings implements Input {
             .anyMatch(sender -> binding.ip().filter(sender::reserves).isPresent());
     List<PortLine> deciding =
         lines.stream()
-            .filter(
-                line ->
-                    line.ports().contains(binding.port())
-                        || line.sender()
-                            .filter(sender -> sender.mac().equals(binding.mac()))
-                            .isPresent())
+            .filter(line ->
+                line.ports().contains(binding.port())
+                    || line.sender()
+                        .filter(sender -> sender.mac().equals(binding.mac()))
+                        .isPresent())
             .toList();
     return !isConfigured
         && (deciding.isEmpty()
@@ -144,12 +142,11 @@ final class Bindings implements Input {
       List<Binding> own = learnedAt(port.connectPoint());
       topology.hostsAt(port.connectPoint()).stream()
           .filter(any -> port.up())
-          .flatMap(
-              host ->
-                  Stream.concat(
-                      Stream.of(Binding.of(port, host.mac(), Optional.empty())),
-                      host.addresses().stream()
-                          .map(ip -> Binding.of(port, host.mac(), Optional.of(ip)))))
+          .flatMap(host ->
+              Stream.concat(
+                  Stream.of(Binding.of(port, host.mac(), Optional.empty())),
+                  host.addresses().stream()
+                      .map(ip -> Binding.of(port, host.mac(), Optional.of(ip)))))
           .filter(each -> !own.contains(each) && isValid(each) && !isInUse(each))
           .distinct()
           .limit(Math.max(0, MAX_PER_PORT - own.size()))
@@ -167,12 +164,11 @@ final class Bindings implements Input {
             .map(topology::hostsWith)
             .orElseGet(() -> topology.hostsWith(binding.mac()))
             .stream()
-            .anyMatch(
-                host ->
-                    topology.isUp(host.location())
-                        && !(isSuspect(host.location()) && !isSuspect(binding.port()))
-                        && !(host.location().equals(binding.port())
-                            && host.mac().equals(binding.mac())));
+            .anyMatch(host ->
+                topology.isUp(host.location())
+                    && !(isSuspect(host.location()) && !isSuspect(binding.port()))
+                    && !(host.location().equals(binding.port())
+                        && host.mac().equals(binding.mac())));
   }
 
   /** An address that is disputed when the app starts goes to the port that has had it first. */
@@ -197,11 +193,10 @@ final class Bindings implements Input {
     }
     return senders.stream()
         .filter(sender -> sender.mac().equals(mac))
-        .anyMatch(
-            sender ->
-                ip.map(sender::has).orElse(true)
-                    || (sender.openRanges().anyMatch(range -> range.contains(ip.get()))
-                        && bind(Binding.of(port, mac, ip))));
+        .anyMatch(sender ->
+            ip.map(sender::has).orElse(true)
+                || (sender.openRanges().anyMatch(range -> range.contains(ip.get()))
+                    && bind(Binding.of(port, mac, ip))));
   }
 
   private boolean bind(Binding binding) {

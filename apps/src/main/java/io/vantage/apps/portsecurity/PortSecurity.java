@@ -51,9 +51,8 @@ public final class PortSecurity implements InternalApp {
                   .sorted()
                   .filter(findings::checkPortExists)
                   .filter(port -> findings.peerPortOf(port).isPresent())
-                  .forEach(
-                      port ->
-                          findings.warn("port " + port + " has a link, and links are trusted")));
+                  .forEach(port ->
+                      findings.warn("port " + port + " has a link, and links are trusted")));
       findings.checkSwitches("Nothing is forwarded there");
       return findings.finish(NAME);
     }

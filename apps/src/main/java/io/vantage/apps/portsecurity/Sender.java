@@ -21,9 +21,8 @@ record Sender(MacAddress mac, Set<IpPrefix> addresses, boolean mayLearn) {
   /** Returns the ranges in which the first address that this sender uses becomes its own. */
   Stream<IpPrefix> openRanges() {
     return RANGES.stream()
-        .filter(
-            range ->
-                mayLearn && addresses.stream().map(IpPrefix::address).noneMatch(range::contains));
+        .filter(range ->
+            mayLearn && addresses.stream().map(IpPrefix::address).noneMatch(range::contains));
   }
 
   boolean has(InetAddress address) {

@@ -159,19 +159,17 @@ final class DistributedRouter implements RuleSteps {
 
   private boolean onCopy(PacketIn packet, Switch from) {
     EthernetFrame.parse(packet.data())
-        .ifPresent(
-            frame ->
-                frame
-                    .claimedAddress()
-                    .filter(
-                        address ->
-                            rules
-                                .table
-                                .subnetOfNeighbour(address)
-                                .filter(subnet -> subnet.vlan() == frame.vlan())
-                                .isPresent())
-                    .ifPresent(
-                        address -> neighbours.claimed(address, frame.src(), packet.receivedAt())));
+        .ifPresent(frame ->
+            frame
+                .claimedAddress()
+                .filter(address ->
+                    rules
+                        .table
+                        .subnetOfNeighbour(address)
+                        .filter(subnet -> subnet.vlan() == frame.vlan())
+                        .isPresent())
+                .ifPresent(
+                    address -> neighbours.claimed(address, frame.src(), packet.receivedAt())));
     return false;
   }
 

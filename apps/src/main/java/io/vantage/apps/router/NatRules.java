@@ -46,17 +46,16 @@ record NatRules(List<Subnet> subnets, List<PortForward> forwards) {
   List<FlowRule> common(DatapathId dpid) {
     return subnets.stream()
         .filter(Subnet::isOutside)
-        .map(
-            outside ->
-                RouterRules.rule(
-                        PURPOSE,
-                        new FlowKey(
-                            dpid,
-                            FIRST_TABLE,
-                            TableLayout.NAT_PRIORITY,
-                            toGateway(Match.of(MatchField.IPV4), outside)))
-                    .actions(MARK_TRANSLATED, new Tracking(dpid).translateBack(FIRST_TABLE))
-                    .build())
+        .map(outside ->
+            RouterRules.rule(
+                    PURPOSE,
+                    new FlowKey(
+                        dpid,
+                        FIRST_TABLE,
+                        TableLayout.NAT_PRIORITY,
+                        toGateway(Match.of(MatchField.IPV4), outside)))
+                .actions(MARK_TRANSLATED, new Tracking(dpid).translateBack(FIRST_TABLE))
+                .build())
         .toList();
   }
 

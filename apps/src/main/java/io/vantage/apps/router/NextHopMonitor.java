@@ -72,10 +72,9 @@ public final class NextHopMonitor {
   public static Set<InetAddress> answering(RoutingTable table, NetworkView view) {
     Set<String> silent = view.states(RouterApp.NAME, StateKey.ofMap(SILENT)).keySet();
     return table.nextHops().stream()
-        .filter(
-            via ->
-                !silent.contains(via.getHostAddress())
-                    && !table.claimants(via, view.topology()).isEmpty())
+        .filter(via ->
+            !silent.contains(via.getHostAddress())
+                && !table.claimants(via, view.topology()).isEmpty())
         .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -108,9 +107,8 @@ public final class NextHopMonitor {
     Map<InetAddress, Host> local =
         Maps.filterValues(known, host -> context.isMasterOf(host.location().dpid()));
     misses.keySet().retainAll(local.keySet());
-    local.forEach(
-        (via, host) ->
-            table.requestFor(via).ifPresent(request -> probe(via, host.location(), request)));
+    local.forEach((via, host) ->
+        table.requestFor(via).ifPresent(request -> probe(via, host.location(), request)));
     roundsCutOff.keySet().retainAll(context.leadsCluster() ? known.keySet() : Set.of());
     if (context.leadsCluster()) {
       known.forEach((via, host) -> checkPath(via, host.location().dpid()));

@@ -143,10 +143,9 @@ final class Responder {
                 .network()
                 .topology()
                 .hostSeenFrom(port.dpid(), new HostKey(frame.src(), frame.vlan()))
-                .filter(
-                    host ->
-                        table().subnets().stream()
-                            .anyMatch(subnet -> subnet.prefix().isV4() && subnet.contains(host)))
+                .filter(host ->
+                    table().subnets().stream()
+                        .anyMatch(subnet -> subnet.prefix().isV4() && subnet.contains(host)))
                 .isPresent();
     if (!hasSubnet) {
       neighbours.learnSender(frame, port);
@@ -157,9 +156,8 @@ final class Responder {
     Predicate<InetAddress> isGateway =
         address ->
             table().subnets().stream()
-                .anyMatch(
-                    subnet ->
-                        subnet.vlan() == frame.vlan() && subnet.ownAddresses().contains(address));
+                .anyMatch(subnet ->
+                    subnet.vlan() == frame.vlan() && subnet.ownAddresses().contains(address));
     if (frame.payload() instanceof Arp arp) {
       return arp.operation() == Arp.REQUEST && isGateway.test(arp.targetAddress());
     }
@@ -214,9 +212,8 @@ final class Responder {
     return Stream.concat(
             rules.get().nextHop(sender).flatMap(table()::subnetOfNeighbour).stream(),
             table().subnets().stream())
-        .filter(
-            subnet ->
-                subnet.vlan() == vlan && subnet.prefix().isV4() == sender instanceof Inet4Address)
+        .filter(subnet ->
+            subnet.vlan() == vlan && subnet.prefix().isV4() == sender instanceof Inet4Address)
         .map(Subnet::gateway)
         .findFirst();
   }
@@ -247,11 +244,10 @@ final class Responder {
           .ifPresent(request -> context.broadcast(request, ConnectPoint.NOWHERE));
     }
     return resume(packet, rule, REQUEST_INTERVAL)
-        .thenCompose(
-            isSent ->
-                isSent
-                    ? CompletableFuture.completedFuture(true)
-                    : resolve(packet, frame, nextHop, requestsLeft - 1));
+        .thenCompose(isSent ->
+            isSent
+                ? CompletableFuture.completedFuture(true)
+                : resolve(packet, frame, nextHop, requestsLeft - 1));
   }
 
   /**
@@ -261,16 +257,13 @@ final class Responder {
   private CompletableFuture<Boolean> resume(PacketIn packet, FlowKey rule, Duration timeout) {
     return context
         .whenInstalled(List.of(rule), timeout)
-        .handle(
-            (refused, late) ->
-                late == null
-                    && refused.isEmpty()
-                    && context
-                        .switchOf(packet.dpid())
-                        .filter(
-                            sw ->
-                                sw.packetOut(
-                                    packet, List.of(new Action.Resubmit(ReversePaths.TABLE))))
-                        .isPresent());
+        .handle((refused, late) ->
+            late == null
+                && refused.isEmpty()
+                && context
+                    .switchOf(packet.dpid())
+                    .filter(sw ->
+                        sw.packetOut(packet, List.of(new Action.Resubmit(ReversePaths.TABLE))))
+                    .isPresent());
   }
 }

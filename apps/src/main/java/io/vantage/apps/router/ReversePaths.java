@@ -71,23 +71,20 @@ final class ReversePaths {
     if (table.routes().size() <= MAX_CHECKED_ROUTES) {
       table
           .routes()
-          .forEach(
-              route ->
-                  route
-                      .nextHops()
-                      .forEach(
-                          via ->
-                              table
-                                  .subnetOfNeighbour(via)
-                                  .ifPresent(subnet -> sources.put(subnet, route.prefix()))));
+          .forEach(route ->
+              route
+                  .nextHops()
+                  .forEach(via ->
+                      table
+                          .subnetOfNeighbour(via)
+                          .ifPresent(subnet -> sources.put(subnet, route.prefix()))));
     } else {
       table
           .nextHops()
-          .forEach(
-              via ->
-                  table
-                      .subnetOfNeighbour(via)
-                      .ifPresent(subnet -> sources.put(subnet, new IpPrefix(via, 0))));
+          .forEach(via ->
+              table
+                  .subnetOfNeighbour(via)
+                  .ifPresent(subnet -> sources.put(subnet, new IpPrefix(via, 0))));
     }
   }
 
@@ -101,16 +98,12 @@ final class ReversePaths {
     Stream.concat(
             MARTIANS.stream().flatMap(prefix -> Stream.of(from(prefix), RouterRules.to(prefix))),
             subnets.stream().map(subnet -> from(IpPrefix.of(subnet.gateway()))))
-        .forEach(
-            match ->
-                rules.add(
-                    RouterRules.rule(LINK_LOCAL, new FlowKey(dpid, TABLE, MARTIAN, match))
-                        .build()));
-    // The access list lets neighbour discovery pass, so it must stay on its link too.
-    Neighbours.DISCOVERY.forEach(
-        match ->
+        .forEach(match ->
             rules.add(
                 RouterRules.rule(LINK_LOCAL, new FlowKey(dpid, TABLE, MARTIAN, match)).build()));
+    // The access list lets neighbour discovery pass, so it must stay on its link too.
+    Neighbours.DISCOVERY.forEach(match ->
+        rules.add(RouterRules.rule(LINK_LOCAL, new FlowKey(dpid, TABLE, MARTIAN, match)).build()));
     for (Subnet subnet : subnets) {
       // Neighbour advertisements and pings to the router itself may have link-local addresses.
       subnet.ownAddresses().stream()
@@ -118,15 +111,14 @@ final class ReversePaths {
           .map(own -> RouterRules.to(IpPrefix.of(own)))
           .forEach(toRouter -> rules.add(pass(new FlowKey(dpid, TABLE, MARTIAN + 1, toRouter))));
     }
-    sources.forEach(
-        (subnet, prefix) -> {
-          rules.add(
-              RouterRules.toController(
-                  SPOOFED, new FlowKey(dpid, TABLE, 2 * prefix.length() + 1, from(prefix))));
-          if (!sharesVlan(subnet)) {
-            rules.add(pass(key(dpid, prefix, Field.VLAN_VID.is(subnet.vlan()))));
-          }
-        });
+    sources.forEach((subnet, prefix) -> {
+      rules.add(
+          RouterRules.toController(
+              SPOOFED, new FlowKey(dpid, TABLE, 2 * prefix.length() + 1, from(prefix))));
+      if (!sharesVlan(subnet)) {
+        rules.add(pass(key(dpid, prefix, Field.VLAN_VID.is(subnet.vlan()))));
+      }
+    });
     return rules;
   }
 
@@ -150,11 +142,10 @@ final class ReversePaths {
 
   private boolean sharesVlan(Subnet subnet) {
     return subnets.stream()
-        .anyMatch(
-            other ->
-                !other.equals(subnet)
-                    && other.vlan() == subnet.vlan()
-                    && other.prefix().isV4() == subnet.prefix().isV4());
+        .anyMatch(other ->
+            !other.equals(subnet)
+                && other.vlan() == subnet.vlan()
+                && other.prefix().isV4() == subnet.prefix().isV4());
   }
 
   private static FlowKey key(Host host, IpPrefix prefix) {

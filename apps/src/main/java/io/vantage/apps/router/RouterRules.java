@@ -146,12 +146,11 @@ final class RouterRules {
     table.subnets().stream()
         .flatMap(subnet -> subnet.ownAddresses().stream())
         .distinct()
-        .forEach(
-            own ->
-                rules.add(
-                    toController(
-                        Purpose.internal("the router's own address"),
-                        new FlowKey(dpid, ROUTE_TABLE, GATEWAY, to(IpPrefix.of(own))))));
+        .forEach(own ->
+            rules.add(
+                toController(
+                    Purpose.internal("the router's own address"),
+                    new FlowKey(dpid, ROUTE_TABLE, GATEWAY, to(IpPrefix.of(own))))));
     for (Subnet subnet : table.subnets()) {
       rules.add(routeRule(dpid, subnet.prefix(), copyDestination(subnet.prefix().isV4())));
     }
@@ -178,21 +177,19 @@ final class RouterRules {
   private static List<Action> copyDestination(boolean isV4) {
     Field destination = isV4 ? Field.IP_DST : Field.IPV6_DST;
     return IntStream.range(0, destination.width() / Integer.SIZE)
-        .<Action>mapToObj(
-            word ->
-                new Action.Move(
-                    new FieldSlice(
-                        destination, destination.width() - Integer.SIZE * (word + 1), Integer.SIZE),
-                    new FieldSlice(NEXT_HOP.get(word), 0, Integer.SIZE)))
+        .<Action>mapToObj(word ->
+            new Action.Move(
+                new FieldSlice(
+                    destination, destination.width() - Integer.SIZE * (word + 1), Integer.SIZE),
+                new FieldSlice(NEXT_HOP.get(word), 0, Integer.SIZE)))
         .toList();
   }
 
   private static List<MatchField> registers(InetAddress nextHop) {
     ByteBuffer words = ByteBuffer.wrap(nextHop.getAddress());
     return IntStream.range(0, words.capacity() / Integer.BYTES)
-        .mapToObj(
-            word ->
-                NEXT_HOP.get(word).is(Integer.toUnsignedLong(words.getInt(word * Integer.BYTES))))
+        .mapToObj(word ->
+            NEXT_HOP.get(word).is(Integer.toUnsignedLong(words.getInt(word * Integer.BYTES))))
         .toList();
   }
 

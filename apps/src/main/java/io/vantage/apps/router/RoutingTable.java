@@ -76,10 +76,9 @@ public final class RoutingTable {
   /** Returns the reachable hosts that claim an address in one of the subnets. */
   List<Host> claimants(InetAddress address, Topology topology) {
     return subnetOfNeighbour(address).stream()
-        .flatMap(
-            subnet ->
-                topology.hostsWith(address).stream()
-                    .filter(host -> host.vlan() == subnet.vlan() && topology.isUp(host.location())))
+        .flatMap(subnet ->
+            topology.hostsWith(address).stream()
+                .filter(host -> host.vlan() == subnet.vlan() && topology.isUp(host.location())))
         .toList();
   }
 

@@ -52,11 +52,10 @@ record Rollout(Membership from, Membership via, Membership to) {
     Map<MacAddress, Move> hosts = new TreeMap<>();
     Stream.of(from, to)
         .flatMap(members -> members.hosts().keySet().stream())
-        .forEach(
-            host -> {
-              ConnectPoint location = locationOf.apply(host);
-              hosts.put(host, new Move(from.vlanOf(host, location), to.vlanOf(host, location)));
-            });
+        .forEach(host -> {
+          ConnectPoint location = locationOf.apply(host);
+          hosts.put(host, new Move(from.vlanOf(host, location), to.vlanOf(host, location)));
+        });
 
     Set<Integer> vlansLosingMembers = new HashSet<>();
     Stream.concat(ports.values().stream(), hosts.values().stream())
@@ -87,10 +86,9 @@ record Rollout(Membership from, Membership via, Membership to) {
     // A host that is no longer listed by its MAC address gets the VLAN of its port.
     via.hosts()
         .entrySet()
-        .removeIf(
-            host ->
-                !to.hosts().containsKey(host.getKey())
-                    && host.getValue() == via.vlanOf(locationOf.apply(host.getKey())));
+        .removeIf(host ->
+            !to.hosts().containsKey(host.getKey())
+                && host.getValue() == via.vlanOf(locationOf.apply(host.getKey())));
     to.trunks().stream()
         .filter(
             trunk -> from.trunks().contains(trunk) || !vlansLosingMembers.contains(trunk.vlan()))
@@ -152,14 +150,13 @@ record Rollout(Membership from, Membership via, Membership to) {
     Stream<Record> vlans =
         (isDone ? Stream.of(to) : Stream.of(from, via, to))
             .flatMap(members -> members.vlans().stream())
-            .map(
-                vlan ->
-                    new SegmentVlan(
-                        vlan,
-                        to.trunks().stream()
-                            .filter(trunk -> trunk.vlan() == vlan)
-                            .map(Trunk::port)
-                            .collect(Collectors.toSet())));
+            .map(vlan ->
+                new SegmentVlan(
+                    vlan,
+                    to.trunks().stream()
+                        .filter(trunk -> trunk.vlan() == vlan)
+                        .map(Trunk::port)
+                        .collect(Collectors.toSet())));
     return isDone ? vlans : Stream.concat(Stream.of(new VlanChange()), vlans);
   }
 }

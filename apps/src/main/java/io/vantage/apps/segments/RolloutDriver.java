@@ -180,10 +180,9 @@ final class RolloutDriver {
           topology.hostSeenFrom(host.location().dpid(), new HostKey(host.mac(), vlan));
       boolean isMissing =
           known
-              .map(
-                  entry ->
-                      entry.location().equals(host.location())
-                          && !entry.addresses().containsAll(host.addresses()))
+              .map(entry ->
+                  entry.location().equals(host.location())
+                      && !entry.addresses().containsAll(host.addresses()))
               .orElse(true);
       if (isMissing && (canTag || vlan == 0)) {
         isComplete = false;

@@ -68,21 +68,19 @@ record Segment(
       findings.checkPortExists(port);
       findings
           .peerPortOf(port)
-          .ifPresent(
-              peer ->
-                  findings.warn(
-                      "port "
-                          + port
-                          + " has a link to "
-                          + peer
-                          + ". Links carry all segments, so it belongs to none of them"));
+          .ifPresent(peer ->
+              findings.warn(
+                  "port "
+                      + port
+                      + " has a link to "
+                      + peer
+                      + ". Links carry all segments, so it belongs to none of them"));
     }
     hosts.stream()
         .sorted()
         .filter(host -> findings.topology().hostsWith(host).isEmpty())
-        .forEach(
-            host ->
-                findings.warn(
-                    "host " + host + " is not known. It gets no frames until it has sent one"));
+        .forEach(host ->
+            findings.warn(
+                "host " + host + " is not known. It gets no frames until it has sent one"));
   }
 }

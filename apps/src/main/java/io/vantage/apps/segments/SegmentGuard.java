@@ -126,11 +126,10 @@ final class SegmentGuard implements PacketInterceptor {
         port ->
             context.paths().isEdge(port) && (isOfSegment || !current.vlansOf(to, port).contains(0));
     return actions.stream()
-        .filter(
-            action ->
-                !(action instanceof Action.Output output
-                    && PortNumbers.mayHaveHost(output.port())
-                    && isBlocked.test(new ConnectPoint(dpid, output.port()))))
+        .filter(action ->
+            !(action instanceof Action.Output output
+                && PortNumbers.mayHaveHost(output.port())
+                && isBlocked.test(new ConnectPoint(dpid, output.port()))))
         .toList();
   }
 
@@ -145,9 +144,8 @@ final class SegmentGuard implements PacketInterceptor {
     return (vlan == 0 || current.reserved().contains(vlan))
         && !sender.isEmpty()
         && sender.stream()
-            .noneMatch(
-                host ->
-                    current.isTrunk(host.location(), vlan)
-                        || current.vlansOf(host.mac(), host.location()).contains(vlan));
+            .noneMatch(host ->
+                current.isTrunk(host.location(), vlan)
+                    || current.vlansOf(host.mac(), host.location()).contains(vlan));
   }
 }

@@ -122,9 +122,8 @@ final class SegmentRules {
     }
     phase.sending().ports().keySet().stream()
         .filter(port -> isOnThisSwitch(port) && paths.isEdge(port))
-        .forEach(
-            port ->
-                add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port())).purpose(NOT_READY)));
+        .forEach(port ->
+            add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port())).purpose(NOT_READY)));
   }
 
   private void addIngressRules() {
@@ -134,22 +133,20 @@ final class SegmentRules {
         .forEach((host, vlan) -> addTaggingRules(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
     members
         .ports()
-        .forEach(
-            (port, vlan) -> {
-              if (isOnThisSwitch(port)) {
-                addTaggingRules(MEMBER_PORT, Field.IN_PORT.is(port.port()), vlan);
-                add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port())).purpose(WRONG_TAG));
-              }
-            });
+        .forEach((port, vlan) -> {
+          if (isOnThisSwitch(port)) {
+            addTaggingRules(MEMBER_PORT, Field.IN_PORT.is(port.port()), vlan);
+            add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port())).purpose(WRONG_TAG));
+          }
+        });
     members.trunks().stream()
         .filter(trunk -> isOnThisSwitch(trunk.port()))
-        .forEach(
-            trunk ->
-                addGoto(
-                    MEMBER_PORT,
-                    List.of(),
-                    Field.IN_PORT.is(trunk.port().port()),
-                    Field.VLAN_VID.is(trunk.vlan())));
+        .forEach(trunk ->
+            addGoto(
+                MEMBER_PORT,
+                List.of(),
+                Field.IN_PORT.is(trunk.port().port()),
+                Field.VLAN_VID.is(trunk.vlan())));
   }
 
   private void addTaggingRules(int priority, MatchField member, int vlan) {
@@ -198,12 +195,11 @@ final class SegmentRules {
     add(rule(Stage.SERVICES, top, Egress.LEAVING).gotoTable(table));
     phase
         .reserved()
-        .forEach(
-            vlan ->
-                add(
-                    rule(Stage.ACCESS, DROP_SEGMENT_VLAN, Field.VLAN_VID.is(vlan))
-                        .table(table)
-                        .purpose(WRONG_RECEIVER)));
+        .forEach(vlan ->
+            add(
+                rule(Stage.ACCESS, DROP_SEGMENT_VLAN, Field.VLAN_VID.is(vlan))
+                    .table(table)
+                    .purpose(WRONG_RECEIVER)));
     add(rule(Stage.ACCESS, 0).table(table).purpose(WRONG_RECEIVER));
   }
 

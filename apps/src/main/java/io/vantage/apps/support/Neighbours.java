@@ -86,12 +86,11 @@ public final class Neighbours {
       var unused =
           context
               .confirm(sender, ip.src())
-              .thenAccept(
-                  answered -> {
-                    if (!answered) {
-                      ifUnanswered.run();
-                    }
-                  });
+              .thenAccept(answered -> {
+                if (!answered) {
+                  ifUnanswered.run();
+                }
+              });
     }
   }
 
@@ -121,18 +120,16 @@ public final class Neighbours {
         requestedAddress(frame).filter(any -> context.paths().isEdge(requester));
     Optional<Host> owner =
         requestedAddress.flatMap(address -> findAddressOwner(address, frame.vlan(), requester));
-    owner.ifPresent(
-        host ->
-            context
-                .confirm(host, requestedAddress.get())
-                .thenAccept(
-                    confirmed -> {
-                      if (confirmed) {
-                        context.send(requester, answer(frame, host.mac()));
-                      } else {
-                        from.flood(packet);
-                      }
-                    }));
+    owner.ifPresent(host ->
+        context
+            .confirm(host, requestedAddress.get())
+            .thenAccept(confirmed -> {
+              if (confirmed) {
+                context.send(requester, answer(frame, host.mac()));
+              } else {
+                from.flood(packet);
+              }
+            }));
     return owner.isPresent();
   }
 

@@ -53,19 +53,18 @@ public final class RuleDemand implements Input {
 
   @Override
   public void watch(InternalContext app, Recomputation rules) {
-    app.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.SwitchChanged changed
-              && fullSwitches.remove(changed.sw().id())) {
-            rules.request(changed.sw().id());
-          }
-          app.rules()
-              .changedBy(event)
-              .filter(entry -> entry.cause() == FailureCause.REJECTED_TEMPORARILY)
-              .map(entry -> entry.rule().dpid())
-              .filter(fullSwitches::add)
-              .ifPresent(rules::request);
-        });
+    app.onEvent((partition, index, event) -> {
+      if (event instanceof NetworkEvent.SwitchChanged changed
+          && fullSwitches.remove(changed.sw().id())) {
+        rules.request(changed.sw().id());
+      }
+      app.rules()
+          .changedBy(event)
+          .filter(entry -> entry.cause() == FailureCause.REJECTED_TEMPORARILY)
+          .map(entry -> entry.rule().dpid())
+          .filter(fullSwitches::add)
+          .ifPresent(rules::request);
+    });
   }
 
   /** Counts the hosts, and returns whether other hosts are served on demand than before. */

@@ -106,17 +106,15 @@ final class Annealing implements FlowPlacement {
           path ->
               path.links().size()
                   * path.links().stream()
-                      .map(
-                          link ->
-                              (loads.getOrDefault(link, 0.0) + demands[i]) / capacities.get(link))
+                      .map(link ->
+                          (loads.getOrDefault(link, 0.0) + demands[i]) / capacities.get(link))
                       .reduce(1.0, Math::max);
       paths[i] =
           flows
               .get(i)
               .current()
-              .orElseGet(
-                  () ->
-                      Collections.min(flows.get(i).paths(), Comparator.comparingDouble(overload)));
+              .orElseGet(() ->
+                  Collections.min(flows.get(i).paths(), Comparator.comparingDouble(overload)));
       paths[i].links().forEach(link -> loads.merge(link, demands[i], Double::sum));
     }
     return List.of(paths);

@@ -58,12 +58,9 @@ final class Detector {
 
   private static final List<Match> SAMPLED =
       Stream.of(MatchField.IPV4, MatchField.IPV6)
-          .flatMap(
-              ip ->
-                  Stream.of(MatchField.TCP, MatchField.UDP)
-                      .map(
-                          transport ->
-                              Match.of(MatchField.UNICAST, ip, transport, LargeFlow.WHOLE)))
+          .flatMap(ip ->
+              Stream.of(MatchField.TCP, MatchField.UDP)
+                  .map(transport -> Match.of(MatchField.UNICAST, ip, transport, LargeFlow.WHOLE)))
           .toList();
 
   double largeShare;
@@ -162,26 +159,24 @@ final class Detector {
             .collect(Collectors.toMap(PortCounters::port, PortCounters::receivedBytes, Math::max));
     sw.readAt = ports.time();
     List<ConnectPoint> busy = new ArrayList<>();
-    sw.portBytes.forEach(
-        (number, bytes) -> {
-          ConnectPoint port = new ConnectPoint(dpid, number);
-          if (8 * (bytes - before.getOrDefault(number, bytes)) > thresholdKbps * millis
-              && context.paths().isEdge(port)) {
-            busy.add(port);
-          }
-        });
+    sw.portBytes.forEach((number, bytes) -> {
+      ConnectPoint port = new ConnectPoint(dpid, number);
+      if (8 * (bytes - before.getOrDefault(number, bytes)) > thresholdKbps * millis
+          && context.paths().isEdge(port)) {
+        busy.add(port);
+      }
+    });
     if (busy.isEmpty() && sw.flows.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     return context
         .ownFlowCounters(dpid)
-        .thenAccept(
-            rules -> {
-              measure(sw, rules.items(), millis, thresholdKbps);
-              sw.sampled.clear();
-              context.switchOf(dpid).ifPresent(connected -> sample(connected, sw, busy));
-              publish(dpid, sw);
-            });
+        .thenAccept(rules -> {
+          measure(sw, rules.items(), millis, thresholdKbps);
+          sw.sampled.clear();
+          context.switchOf(dpid).ifPresent(connected -> sample(connected, sw, busy));
+          publish(dpid, sw);
+        });
   }
 
   /** A flow's packets meet its counting rule at first, and later the rule that steers it. */
@@ -228,15 +223,14 @@ final class Detector {
 
   private static Stream<FlowRule> samplingRules(ConnectPoint port) {
     return SAMPLED.stream()
-        .map(
-            match ->
-                LargeFlow.ruleAt(port, match)
-                    .priority(SAMPLING_PRIORITY)
-                    .cookie(SAMPLE_COOKIE)
-                    .hardTimeoutSeconds(RULE_SECONDS)
-                    .output(PortNumbers.CONTROLLER)
-                    .allow()
-                    .build());
+        .map(match ->
+            LargeFlow.ruleAt(port, match)
+                .priority(SAMPLING_PRIORITY)
+                .cookie(SAMPLE_COOKIE)
+                .hardTimeoutSeconds(RULE_SECONDS)
+                .output(PortNumbers.CONTROLLER)
+                .allow()
+                .build());
   }
 
   /**
@@ -270,20 +264,18 @@ final class Detector {
         sw.flows.entrySet().stream()
             .filter(each -> each.getValue().isLarge)
             .limit(LARGE_FLOWS_PER_SWITCH)
-            .map(
-                each ->
-                    new LargeFlow(
-                        each.getValue().ingress, each.getKey(), Math.round(each.getValue().kbps)))
+            .map(each ->
+                new LargeFlow(
+                    each.getValue().ingress, each.getKey(), Math.round(each.getValue().kbps)))
             .toList();
     List<LargeFlow> old = published.get(dpid.toString()).orElse(List.of());
     boolean isSimilar =
         old.size() == large.size()
             && IntStream.range(0, old.size())
-                .allMatch(
-                    i ->
-                        old.get(i).headers().equals(large.get(i).headers())
-                            && Math.abs(old.get(i).kbps() - large.get(i).kbps())
-                                <= old.get(i).kbps() / 5);
+                .allMatch(i ->
+                    old.get(i).headers().equals(large.get(i).headers())
+                        && Math.abs(old.get(i).kbps() - large.get(i).kbps())
+                            <= old.get(i).kbps() / 5);
     if (!isSimilar) {
       var unused =
           large.isEmpty()

@@ -89,13 +89,12 @@ record LargeFlow(ConnectPoint ingress, Match headers, long kbps) {
   /** Returns a line for each flow: its switch, its rate, and a rule that matches it. */
   static String write(List<LargeFlow> flows) {
     return flows.stream()
-        .map(
-            flow ->
-                flow.ingress.dpid()
-                    + " "
-                    + flow.kbps
-                    + " "
-                    + RuleText.text(ruleAt(flow.ingress, flow.headers).build()))
+        .map(flow ->
+            flow.ingress.dpid()
+                + " "
+                + flow.kbps
+                + " "
+                + RuleText.text(ruleAt(flow.ingress, flow.headers).build()))
         .collect(Collectors.joining("\n"));
   }
 

@@ -119,17 +119,14 @@ final class Planner {
       var unused =
           context
               .addFlows(next)
-              .thenCompose(
-                  done ->
-                      context.whenInstalled(
-                          next.stream().map(FlowRule::key).toList(), CONFIRM_TIMEOUT))
-              .whenComplete(
-                  (refused, error) -> {
-                    isStepping = false;
-                    if (error == null) { // Otherwise, the next update tries again.
-                      step(Steering.read(context));
-                    }
-                  });
+              .thenCompose(done ->
+                  context.whenInstalled(next.stream().map(FlowRule::key).toList(), CONFIRM_TIMEOUT))
+              .whenComplete((refused, error) -> {
+                isStepping = false;
+                if (error == null) { // Otherwise, the next update tries again.
+                  step(Steering.read(context));
+                }
+              });
     }
   }
 
@@ -227,11 +224,10 @@ final class Planner {
                 && topology.switches().get(port.dpid()).hasAppTables()
                 && topology.portAndNeighbours(port).size() == 2;
     Topology usable =
-        topology.filterLinks(
-            link ->
-                isUsable.test(link.from())
-                    && isUsable.test(link.to())
-                    && topology.links().contains(link.reversed()));
+        topology.filterLinks(link ->
+            isUsable.test(link.from())
+                && isUsable.test(link.to())
+                && topology.links().contains(link.reversed()));
     if (!usable.links().equals(links) || pathsByEnds.size() > 10_000) {
       links = usable.links();
       pathsByEnds.clear();

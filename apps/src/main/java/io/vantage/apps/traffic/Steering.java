@@ -88,33 +88,29 @@ record Steering(
   /** Returns the rules to add now: for each route, the last one that is not in place. */
   List<FlowRule> next(Map<Match, Route> routes) {
     List<FlowRule> next = new ArrayList<>();
-    routes.forEach(
-        (headers, route) ->
-            rulesFor(headers, route).stream()
-                .filter(rule -> stateOf(rule).filter(FlowState.ADDED::equals).isEmpty())
-                .reduce((earlier, later) -> later)
-                .filter(rule -> stateOf(rule).isEmpty()) // Otherwise, it waits for its switch.
-                .ifPresent(next::add));
+    routes.forEach((headers, route) ->
+        rulesFor(headers, route).stream()
+            .filter(rule -> stateOf(rule).filter(FlowState.ADDED::equals).isEmpty())
+            .reduce((earlier, later) -> later)
+            .filter(rule -> stateOf(rule).isEmpty()) // Otherwise, it waits for its switch.
+            .ifPresent(next::add));
     return next;
   }
 
   /** Returns the rules that belong to no route, and that no other rule leads to. */
   List<FlowKey> unused(Map<Match, Route> routes) {
     List<FlowKey> unused = new ArrayList<>();
-    rules.forEach(
-        (headers, own) -> {
-          Set<ConnectPoint> used = new HashSet<>();
-          Optional.ofNullable(routes.get(headers))
-              .ifPresent(route -> route.entrances().forEach(used::add));
-          own.values()
-              .forEach(entry -> linkOf(entry.rule()).ifPresent(link -> used.add(link.to())));
-          own.forEach(
-              (entrance, entry) -> {
-                if (!used.contains(entrance) && entry.state() != FlowState.PENDING_REMOVE) {
-                  unused.add(entry.rule().key());
-                }
-              });
-        });
+    rules.forEach((headers, own) -> {
+      Set<ConnectPoint> used = new HashSet<>();
+      Optional.ofNullable(routes.get(headers))
+          .ifPresent(route -> route.entrances().forEach(used::add));
+      own.values().forEach(entry -> linkOf(entry.rule()).ifPresent(link -> used.add(link.to())));
+      own.forEach((entrance, entry) -> {
+        if (!used.contains(entrance) && entry.state() != FlowState.PENDING_REMOVE) {
+          unused.add(entry.rule().key());
+        }
+      });
+    });
     return unused;
   }
 
@@ -144,10 +140,9 @@ record Steering(
   private Optional<FlowState> stateOf(FlowRule rule) {
     return Optional.ofNullable(rules.get(LargeFlow.headersOf(rule)))
         .map(own -> own.get(LargeFlow.entranceOf(rule)))
-        .filter(
-            entry ->
-                entry.rule().actions().equals(rule.actions())
-                    && entry.rule().purpose().equals(rule.purpose()))
+        .filter(entry ->
+            entry.rule().actions().equals(rule.actions())
+                && entry.rule().purpose().equals(rule.purpose()))
         .map(FlowEntry::state)
         .filter(state -> state != FlowState.PENDING_REMOVE);
   }

@@ -82,14 +82,13 @@ public class TrafficEngineering implements App {
     context.every(PERIOD, detector::poll);
     context.every(PERIOD, planner::update);
     bySwitch.onChange((sw, flows) -> planner.updateSoon());
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.LinkChanged
-              || event instanceof NetworkEvent.FlowChanged
-              || event instanceof NetworkEvent.SwitchChanged) {
-            planner.updateSoon();
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      if (event instanceof NetworkEvent.LinkChanged
+          || event instanceof NetworkEvent.FlowChanged
+          || event instanceof NetworkEvent.SwitchChanged) {
+        planner.updateSoon();
+      }
+    });
     context.serve("GET", "large-flows", request -> list(planner.flows(), Steering.read(context)));
   }
 

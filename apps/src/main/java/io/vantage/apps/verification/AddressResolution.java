@@ -166,11 +166,9 @@ public final class AddressResolution {
       mayBeAnswered |= out.equals(origin);
       tracer.paths.portsOnSameLan(out).stream()
           .filter(peer -> !peer.equals(out))
-          .forEach(
-              peer ->
-                  pending.add(
-                      new Copy(
-                          Stream.concat(copy.hops.stream(), Stream.of(peer)).toList(), frame)));
+          .forEach(peer ->
+              pending.add(
+                  new Copy(Stream.concat(copy.hops.stream(), Stream.of(peer)).toList(), frame)));
     }
 
     private Trace blame(Copy copy, FlowRule rule, String effect) {

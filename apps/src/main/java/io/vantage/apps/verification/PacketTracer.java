@@ -192,9 +192,8 @@ public final class PacketTracer {
     }
     Host host = latest(entries);
     return segments.stream()
-            .anyMatch(
-                segment ->
-                    segment.vlan() == host.vlan() && !segment.trunks().contains(host.location()))
+            .anyMatch(segment ->
+                segment.vlan() == host.vlan() && !segment.trunks().contains(host.location()))
         ? untagged
         : new PacketFields(0, 0, untagged).with(Field.VLAN_VID.is(host.vlan())).frame();
   }

@@ -72,11 +72,10 @@ final class RuleTables {
     return view.flow(rule.key())
         .map(FlowEntry::rule)
         .filter(desired -> hasSameInstructions(egress.apply(desired), rule))
-        .orElseGet(
-            () ->
-                Composition.undo(rule).withoutOwner().toBuilder()
-                    .owner(appTables.getOrDefault(rule.table(), ""))
-                    .build());
+        .orElseGet(() ->
+            Composition.undo(rule).withoutOwner().toBuilder()
+                .owner(appTables.getOrDefault(rule.table(), ""))
+                .build());
   }
 
   private static boolean hasSameInstructions(FlowRule one, FlowRule other) {
@@ -93,11 +92,10 @@ final class RuleTables {
     FlowRule rule = originalRule(matched);
     List<FlowEntry> rejectedEarlier =
         refused.stream()
-            .filter(
-                entry ->
-                    entry.rule().table() == matched.table()
-                        && entry.rule().priority() >= matched.priority()
-                        && packet.meets(entry.rule().match()))
+            .filter(entry ->
+                entry.rule().table() == matched.table()
+                    && entry.rule().priority() >= matched.priority()
+                    && packet.meets(entry.rule().match()))
             .toList();
     boolean isLeaving = packet.meets(Egress.LEAVING);
     boolean passesOn =
@@ -114,10 +112,9 @@ final class RuleTables {
             .map(this::originalRule)
             .filter(other -> !isPlumbing(other))
             // The rules that one app derives are meant to overlap.
-            .filter(
-                other ->
-                    other.purpose().kind() == Purpose.Kind.REQUESTED
-                        || !other.owner().equals(rule.owner()))
+            .filter(other ->
+                other.purpose().kind() == Purpose.Kind.REQUESTED
+                    || !other.owner().equals(rule.owner()))
             .limit(MAX_SHADOWED)
             .toList();
     return Optional.of(new Step(at, rule, shadowed, rejectedEarlier, Optional.empty()));
@@ -135,10 +132,8 @@ final class RuleTables {
     }
     boolean hasOutput =
         rule.actions().stream()
-            .anyMatch(
-                action ->
-                    action instanceof Action.Output output
-                        && PortNumbers.isOrdinary(output.port()));
+            .anyMatch(action ->
+                action instanceof Action.Output output && PortNumbers.isOrdinary(output.port()));
     return name(rule)
         + (hasOutput
             ? " sends it back to the port that it came from, so the switch drops it"

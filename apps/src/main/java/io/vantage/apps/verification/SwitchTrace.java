@@ -145,15 +145,14 @@ public record SwitchTrace(List<FlowRule> rules, List<Output> outputs, Optional<S
       Optional<FlowRule> found = tables.matching(table, packet).findFirst();
       found
           .filter(rule -> !Composition.connectsApps(rule))
-          .ifPresent(
-              rule ->
-                  rules.add(
-                      Composition.includes(rule) && !tables.originalRule(rule).owner().isEmpty()
-                          ? tables.originalRule(rule)
-                          : rule.toBuilder()
-                              .owner(ownerOf(rule))
-                              .purpose(tables.originalRule(rule).purpose())
-                              .build()));
+          .ifPresent(rule ->
+              rules.add(
+                  Composition.includes(rule) && !tables.originalRule(rule).owner().isEmpty()
+                      ? tables.originalRule(rule)
+                      : rule.toBuilder()
+                          .owner(ownerOf(rule))
+                          .purpose(tables.originalRule(rule).purpose())
+                          .build()));
       if (found.isEmpty() && topology.switches().get(dpid).version() == OpenFlowVersion.OF_1_0) {
         outputs.add(new Output(PortNumbers.CONTROLLER, packet));
       }

@@ -228,10 +228,9 @@ public record TestTraffic(
     for (InetAddress target : targets) {
       boolean v4 = target instanceof Inet4Address;
       sources.stream()
-          .filter(
-              source ->
-                  v4 == source instanceof Inet4Address
-                      && !(v4 && protocol == MatchField.ICMPV6.number()))
+          .filter(source ->
+              v4 == source instanceof Inet4Address
+                  && !(v4 && protocol == MatchField.ICMPV6.number()))
           .forEach(source -> pairs.add(List.of(source, target)));
     }
     List<List<InetAddress>> routable =

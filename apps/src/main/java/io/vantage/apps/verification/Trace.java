@@ -67,10 +67,9 @@ public record Trace(
       return shadowed.stream()
           .filter(other -> other.priority() == rule.priority())
           .findFirst()
-          .map(
-              other ->
-                  ", but the switch may choose %s instead, since the priorities are equal"
-                      .formatted(RuleTables.name(other)));
+          .map(other ->
+              ", but the switch may choose %s instead, since the priorities are equal"
+                  .formatted(RuleTables.name(other)));
     }
   }
 

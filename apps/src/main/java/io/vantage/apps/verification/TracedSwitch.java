@@ -380,15 +380,13 @@ final class TracedSwitch implements Pipeline.Tables {
                 Sets.difference(topology.switches().keySet(), topology.connected()).stream()
                     .map(dpid -> "switch " + dpid + " is not connected"),
                 topology.ports().keySet().stream()
-                    .filter(
-                        port ->
-                            PortNumbers.isOrdinary(port.port())
-                                && !topology.isUp(port)
-                                && topology.hostsAt(port).isEmpty())
-                    .filter(
-                        port ->
-                            topology.areJoined(one, port.dpid())
-                                || topology.areJoined(other, port.dpid()))
+                    .filter(port ->
+                        PortNumbers.isOrdinary(port.port())
+                            && !topology.isUp(port)
+                            && topology.hostsAt(port).isEmpty())
+                    .filter(port ->
+                        topology.areJoined(one, port.dpid())
+                            || topology.areJoined(other, port.dpid()))
                     .map(port -> "port " + port + " is down"),
                 PortAlarm.damped(tracer.view, System.currentTimeMillis()).stream()
                     .map(damped -> "port " + damped.port() + " flaps"))

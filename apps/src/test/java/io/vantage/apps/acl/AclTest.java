@@ -212,21 +212,20 @@ class AclTest {
     fabric
         .network()
         .view()
-        .subscribe(
-            (partition, index, event) -> {
-              if (event instanceof NetworkEvent.FlowChanged changed) {
-                FlowRule rule = changed.entry().rule();
-                if (changed.entry().state() == FlowState.PENDING_REMOVE) {
-                  table.remove(rule.key());
-                } else {
-                  table.put(rule.key(), rule);
-                }
-                table.values().stream()
-                    .filter(each -> packet.meets(each.match()))
-                    .max(Comparator.comparingInt(FlowRule::priority))
-                    .ifPresent(met::add);
-              }
-            });
+        .subscribe((partition, index, event) -> {
+          if (event instanceof NetworkEvent.FlowChanged changed) {
+            FlowRule rule = changed.entry().rule();
+            if (changed.entry().state() == FlowState.PENDING_REMOVE) {
+              table.remove(rule.key());
+            } else {
+              table.put(rule.key(), rule);
+            }
+            table.values().stream()
+                .filter(each -> packet.meets(each.match()))
+                .max(Comparator.comparingInt(FlowRule::priority))
+                .ifPresent(met::add);
+          }
+        });
 
     configure("edge", "allow src=10.0.0.7", "allow src=10.0.0.8", "deny src=10.0.0.1", "allow");
     fabric.rest();
@@ -329,13 +328,12 @@ class AclTest {
     fabric
         .network()
         .view()
-        .subscribe(
-            (partition, index, event) -> {
-              if (event instanceof NetworkEvent.FlowChanged changed
-                  && changed.entry().state() != FlowState.ADDED) {
-                touched.add(changed.entry().rule().key());
-              }
-            });
+        .subscribe((partition, index, event) -> {
+          if (event instanceof NetworkEvent.FlowChanged changed
+              && changed.entry().state() != FlowState.ADDED) {
+            touched.add(changed.entry().rule().key());
+          }
+        });
 
     lines.add(0, lines.remove(99));
     lines.add(50, "allow dst=10.2.0.0/16");

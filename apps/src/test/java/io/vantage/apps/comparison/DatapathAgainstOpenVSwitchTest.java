@@ -197,10 +197,9 @@ class DatapathAgainstOpenVSwitchTest implements Datapath.Outlet {
         .forEach(group -> copy.execute(new SwitchMessage.GroupMod(add, group)));
     original
         .rules()
-        .forEach(
-            rule ->
-                copy.execute(
-                    new SwitchMessage.FlowMod(SwitchMessage.FlowMod.Command.ADD, rule, false)));
+        .forEach(rule ->
+            copy.execute(
+                new SwitchMessage.FlowMod(SwitchMessage.FlowMod.Command.ADD, rule, false)));
     return copy;
   }
 

@@ -86,10 +86,9 @@ final class DummyBridge implements AutoCloseable {
     ofctl(
         "bundle",
         frames.stream()
-            .map(
-                each ->
-                    "packet-out in_port=%d packet=%s actions=table"
-                        .formatted(each.port(), each.hex())));
+            .map(each ->
+                "packet-out in_port=%d packet=%s actions=table"
+                    .formatted(each.port(), each.hex())));
   }
 
   /** Returns the frames that a port has sent, in order. */

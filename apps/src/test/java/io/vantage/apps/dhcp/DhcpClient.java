@@ -74,11 +74,10 @@ final class DhcpClient {
   /** The server's answers to a message. */
   List<DhcpMessage> answers(int transaction) {
     return host.received().stream()
-        .flatMap(
-            frame ->
-                EthernetFrame.parse(frame)
-                    .flatMap(headers -> DhcpMessage.parse(frame, headers))
-                    .stream())
+        .flatMap(frame ->
+            EthernetFrame.parse(frame)
+                .flatMap(headers -> DhcpMessage.parse(frame, headers))
+                .stream())
         .filter(message -> message.reply() && message.transaction() == transaction)
         .toList();
   }

@@ -64,9 +64,8 @@ class DhcpSettingsTest {
       String dns,
       int leaseSeconds,
       String rule) {
-    assertThatThrownBy(
-            () ->
-                new DhcpSettings(subnet, first, last, server, router, dns, leaseSeconds, List.of()))
+    assertThatThrownBy(() ->
+            new DhcpSettings(subnet, first, last, server, router, dns, leaseSeconds, List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(rule);
   }

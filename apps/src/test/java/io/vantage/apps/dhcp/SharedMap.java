@@ -29,12 +29,11 @@ final class SharedMap {
     private BiConsumer<String, Optional<Lease>> listener = (key, lease) -> {};
 
     void catchUp() {
-      truth.forEach(
-          (key, entry) -> {
-            if (!entry.equals(applied.put(key, entry))) {
-              listener.accept(key, Optional.of(entry.value()));
-            }
-          });
+      truth.forEach((key, entry) -> {
+        if (!entry.equals(applied.put(key, entry))) {
+          listener.accept(key, Optional.of(entry.value()));
+        }
+      });
     }
 
     @Override

@@ -111,13 +111,10 @@ class DestinationsTest {
     assertThat(sharesOfFlows(hosts.get(0), hosts.get(1))).containsExactly(40L, 0L);
 
     // In a ring, a packet is lost only if two neighbours send it to each other.
-    fabric.afterEachRule(
-        () ->
-            hosts.forEach(
-                host ->
-                    assertThat(IntStream.rangeClosed(1, 9))
-                        .noneMatch(
-                            dpid -> sendsBy(dpid, 2, host) && sendsBy(dpid % 9 + 1, 1, host))));
+    fabric.afterEachRule(() ->
+        hosts.forEach(host ->
+            assertThat(IntStream.rangeClosed(1, 9))
+                .noneMatch(dpid -> sendsBy(dpid, 2, host) && sendsBy(dpid % 9 + 1, 1, host))));
     fabric.mend(at(1, 2), at(2, 1));
     fabric.advance(Duration.ofSeconds(3));
 
@@ -127,10 +124,9 @@ class DestinationsTest {
 
   private boolean sendsBy(int dpid, int port, FakeHost host) {
     return fabric.rules(dpid).stream()
-        .anyMatch(
-            rule ->
-                rule.match().fields().contains(Field.ETH_DST.is(host.mac()))
-                    && rule.actions().contains(new Action.Output(port)));
+        .anyMatch(rule ->
+            rule.match().fields().contains(Field.ETH_DST.is(host.mac()))
+                && rule.actions().contains(new Action.Output(port)));
   }
 
   @Test

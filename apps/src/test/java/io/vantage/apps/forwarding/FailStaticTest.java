@@ -178,11 +178,10 @@ class FailStaticTest {
     fabric.advance(Duration.ofSeconds(2));
 
     List.of(at(1, 2), at(2, 1))
-        .forEach(
-            end ->
-                fabric
-                    .network()
-                    .apply(TestNetwork.updatePort(TestNetwork.port(end.dpid(), end.port(), true))));
+        .forEach(end ->
+            fabric
+                .network()
+                .apply(TestNetwork.updatePort(TestNetwork.port(end.dpid(), end.port(), true))));
     fabric.advance(Duration.ofSeconds(5));
     fabric.loseControllerAfter(0);
     fabric.wire(at(1, 2), at(2, 1));

@@ -90,10 +90,9 @@ class ProtectionTest {
 
   static Stream<Arguments> networksAndSeeds() throws IOException {
     return networks()
-        .flatMap(
-            network ->
-                IntStream.range(0, Integer.getInteger("seeds", 4))
-                    .mapToObj(seed -> Arguments.of(network, seed)));
+        .flatMap(network ->
+            IntStream.range(0, Integer.getInteger("seeds", 4))
+                .mapToObj(seed -> Arguments.of(network, seed)));
   }
 
   /**
@@ -224,17 +223,16 @@ class ProtectionTest {
           segments, new Segments.Settings(List.of("all vlan=3000 ports=1/1,2/1,3/1,4/1,5/1,6/1")));
       view.topology()
           .connected()
-          .forEach(
-              dpid ->
-                  fabric
-                      .network()
-                      .apply(
-                          LinkMeasurement.put(
-                              dpid,
-                              Lists.transform(
-                                  view.topology().linksTo(dpid),
-                                  link -> new LinkMeasurement(link, 0, 0, true)),
-                              view)));
+          .forEach(dpid ->
+              fabric
+                  .network()
+                  .apply(
+                      LinkMeasurement.put(
+                          dpid,
+                          Lists.transform(
+                              view.topology().linksTo(dpid),
+                              link -> new LinkMeasurement(link, 0, 0, true)),
+                          view)));
     }
     denyPort7();
     fabric.stall(3); // Without an order, switch 2 would send it frames that it still returns.

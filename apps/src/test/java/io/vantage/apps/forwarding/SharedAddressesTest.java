@@ -93,9 +93,8 @@ class SharedAddressesTest {
       forger.send(Frames.announcement(victim.mac(), forger.address(), vlan));
       fabric.advance(Duration.ofMillis(300));
       assertThat(fabric.rules(1))
-          .noneMatch(
-              rule ->
-                  rule.drops() && rule.match().fields().contains(Field.ETH_SRC.is(victim.mac())));
+          .noneMatch(rule ->
+              rule.drops() && rule.match().fields().contains(Field.ETH_SRC.is(victim.mac())));
     }
   }
 
@@ -164,9 +163,8 @@ class SharedAddressesTest {
     for (int i = 0; i < 150; i++) {
       fabric.advance(Duration.ofMillis(100));
       assertThat(fabric.rules(1))
-          .noneMatch(
-              rule ->
-                  rule.drops() && rule.match().fields().contains(Field.ETH_SRC.is(victim.mac())));
+          .noneMatch(rule ->
+              rule.drops() && rule.match().fields().contains(Field.ETH_SRC.is(victim.mac())));
     }
     assertThat(fabric.known(victim)).map(Host::addresses).contains(Set.of(victim.address()));
   }

@@ -154,9 +154,8 @@ class ChangePlanTest {
         () -> multiPoint(sources, Set.of(host(1)), some(random, topology)),
         walk ->
             assertThat(sources)
-                .allSatisfy(
-                    source ->
-                        assertThat(walk.send(source, PACKET)).isEqualTo(Outcome.leftBy(host(1)))));
+                .allSatisfy(source ->
+                    assertThat(walk.send(source, PACKET)).isEqualTo(Outcome.leftBy(host(1)))));
   }
 
   /**

@@ -99,13 +99,12 @@ class IntentCompilerTest {
             Abilene.builder().build());
 
     assertThat(found.rules())
-        .allSatisfy(
-            rule -> {
-              assertThat(rule.owner()).isEqualTo(Intent.OWNER);
-              assertThat(rule.priority()).isEqualTo(50 + SELECTOR.fields().size());
-              assertThat(rule.cookie()).isEqualTo(7);
-              assertThat(rule.match().get(Field.IN_PORT)).isPresent();
-            });
+        .allSatisfy(rule -> {
+          assertThat(rule.owner()).isEqualTo(Intent.OWNER);
+          assertThat(rule.priority()).isEqualTo(50 + SELECTOR.fields().size());
+          assertThat(rule.cookie()).isEqualTo(7);
+          assertThat(rule.match().get(Field.IN_PORT)).isPresent();
+        });
     assertThat(found.groups()).extracting(Group::owner).containsOnly(Intent.OWNER);
     assertThat(found.groups()).extracting(Group::id).containsOnly(0x8000_0007);
   }
@@ -403,16 +402,14 @@ class IntentCompilerTest {
 
     assertThatThrownBy(() -> pointToPoint(1, 1))
         .hasMessageContaining("differ from the ingress port");
-    assertThatThrownBy(
-            () ->
-                new Intent.PointToPoint(id(1), host(1), host(2), withPort, Constraints.NONE, false))
+    assertThatThrownBy(() ->
+            new Intent.PointToPoint(id(1), host(1), host(2), withPort, Constraints.NONE, false))
         .hasMessageContaining("must not contain in_port");
     assertThatThrownBy(() -> hostToHost(1, 1, Constraints.NONE, false))
         .hasMessageContaining("differ from the first host");
-    assertThatThrownBy(
-            () ->
-                new Intent.HostToHost(
-                    id(1), hostId(1), new HostKey(new MacAddress(2), 5), Constraints.NONE, false))
+    assertThatThrownBy(() ->
+            new Intent.HostToHost(
+                id(1), hostId(1), new HostKey(new MacAddress(2), 5), Constraints.NONE, false))
         .hasMessageContaining("on the VLAN of the first host");
     assertThatThrownBy(
             () -> multiPoint(Set.of(host(1), host(2)), Set.of(host(3), host(4)), Constraints.NONE))

@@ -193,14 +193,13 @@ final class RuleWalk {
       (missed ? outcome.misses : outcome.lost).add(in);
     }
     Map.copyOf(transmitted)
-        .forEach(
-            (port, copy) -> {
-              ConnectPoint out = new ConnectPoint(in.dpid(), port);
-              if (wires.containsKey(out)) {
-                follow(wires.get(out), copy.bytes(), hops + 1, outcome);
-              } else {
-                outcome.exits.add(out);
-              }
-            });
+        .forEach((port, copy) -> {
+          ConnectPoint out = new ConnectPoint(in.dpid(), port);
+          if (wires.containsKey(out)) {
+            follow(wires.get(out), copy.bytes(), hops + 1, outcome);
+          } else {
+            outcome.exits.add(out);
+          }
+        });
   }
 }

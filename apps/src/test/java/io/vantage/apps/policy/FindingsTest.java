@@ -50,10 +50,9 @@ class FindingsTest {
           default -> new Balancer.Settings(all, 1000, 3);
         };
     return settings.check(fabric.network().view()).stream()
-        .map(
-            finding ->
-                (finding.harmful() ? "refused: " : "warning: ")
-                    + finding.text().replace("000000000000000", ""))
+        .map(finding ->
+            (finding.harmful() ? "refused: " : "warning: ")
+                + finding.text().replace("000000000000000", ""))
         .toList()
         .toString();
   }

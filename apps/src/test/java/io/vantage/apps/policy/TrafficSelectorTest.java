@@ -57,17 +57,13 @@ class TrafficSelectorTest {
               new NetworkCommand.UpdateHost(
                   new Host(new MacAddress(1), 0, addresses, Fabric.at(1, 1), 1)));
       return traffic(line).matches(hosts.get(), exactly).stream()
-          .map(
-              match ->
-                  match.fields().stream()
-                      .map(MatchField::toString)
-                      .collect(Collectors.joining(" ")))
-          .map(
-              text ->
-                  text.replace("eth_type=0x0800", "v4")
-                      .replace("eth_type=0x86dd", "v6")
-                      .replace("00:00:00:00:00:01", "M")
-                      .replace(VirtualAddress.SHARED_MAC.toString(), "R"))
+          .map(match ->
+              match.fields().stream().map(MatchField::toString).collect(Collectors.joining(" ")))
+          .map(text ->
+              text.replace("eth_type=0x0800", "v4")
+                  .replace("eth_type=0x86dd", "v6")
+                  .replace("00:00:00:00:00:01", "M")
+                  .replace(VirtualAddress.SHARED_MAC.toString(), "R"))
           .toList();
     }
   }

@@ -99,16 +99,14 @@ class PortSecurityTest {
             Field.IPV6_ND_TLL.is(victim.mac()),
             Field.ICMPV6_TYPE.is(134));
 
-    honest.forEach(
-        (kind, frame) -> {
-          PacketFields fields = new PacketFields(0, 0, frame);
-          assertThat(passes(forger, frame)).as(kind).isTrue();
-          assertThat(forgeries)
-              .as(kind)
-              .noneMatch(
-                  forged ->
-                      fields.has(forged.field()) && passes(forger, fields.with(forged).frame()));
-        });
+    honest.forEach((kind, frame) -> {
+      PacketFields fields = new PacketFields(0, 0, frame);
+      assertThat(passes(forger, frame)).as(kind).isTrue();
+      assertThat(forgeries)
+          .as(kind)
+          .noneMatch(
+              forged -> fields.has(forged.field()) && passes(forger, fields.with(forged).frame()));
+    });
     assertThat(
             passes(
                 forger,
@@ -131,9 +129,8 @@ class PortSecurityTest {
   @Test
   void shouldBindOnlyOneAddressOfABurst() {
     IntStream.range(10, 30)
-        .forEach(
-            i ->
-                forger.send(Frames.announcement(new MacAddress(10 + i % 4), ip("10.0.0." + i), 0)));
+        .forEach(i ->
+            forger.send(Frames.announcement(new MacAddress(10 + i % 4), ip("10.0.0." + i), 0)));
     fabric.advance(Duration.ofSeconds(6));
 
     assertThat(witness.count("arp")).isEqualTo(1);

@@ -268,12 +268,12 @@ class RouterTest {
       delimiter = '|',
       textBlock =
           """
-    fd00::1/80 slaac | '' | '' | prefix length 64
-    10.0.1.254/24 | 0.0.0.0/0 via=10.0.1.1,10.0.7.1 | '' | 10.0.7.1 is unreachable
-    10.0.1.254/24 | '' | proto=tcp dport=80 to=10.0.1.1 | marked with nat
-    10.0.1.254/24 nat | '' | proto=tcp dport=80 to=10.0.1.1 | inside subnets
-    10.0.1.254/24 nat | '' | dport=80 to=10.0.1.1 | proto=tcp
-    """)
+          fd00::1/80 slaac | '' | '' | prefix length 64
+          10.0.1.254/24 | 0.0.0.0/0 via=10.0.1.1,10.0.7.1 | '' | 10.0.7.1 is unreachable
+          10.0.1.254/24 | '' | proto=tcp dport=80 to=10.0.1.1 | marked with nat
+          10.0.1.254/24 nat | '' | proto=tcp dport=80 to=10.0.1.1 | inside subnets
+          10.0.1.254/24 nat | '' | dport=80 to=10.0.1.1 | proto=tcp
+          """)
   void shouldRefuseWrongSettingsWithTheLine(
       String subnets, String routes, String forwards, String reason) {
     assertThatThrownBy(() -> configure(subnets, routes, forwards))

@@ -321,18 +321,15 @@ class SegmentsTest {
     Action three = new Action.Output(3);
     return IntStream.rangeClosed(0, 5)
         .boxed()
-        .flatMap(
-            table ->
-                Stream.of(
-                        List.of(two, three),
-                        List.of(three, two),
-                        List.<Action>of(new Action.Output(PortNumbers.FLOOD)),
-                        List.<Action>of(new Action.ToGroup(7)))
-                    .flatMap(
-                        actions ->
-                            Stream.of(
-                                Arguments.of(table, actions, true),
-                                Arguments.of(table, actions, false))));
+        .flatMap(table ->
+            Stream.of(
+                    List.of(two, three),
+                    List.of(three, two),
+                    List.<Action>of(new Action.Output(PortNumbers.FLOOD)),
+                    List.<Action>of(new Action.ToGroup(7)))
+                .flatMap(actions ->
+                    Stream.of(
+                        Arguments.of(table, actions, true), Arguments.of(table, actions, false))));
   }
 
   @ParameterizedTest

@@ -175,13 +175,12 @@ class PacketTracerTest {
     view.topology()
         .switches()
         .keySet()
-        .forEach(
-            dpid ->
-                NetworkCommands.removeFlows(
-                        DesiredRules.requestedBy(view, dpid, Forwarding.NAME).rules().stream()
-                            .map(FlowRule::key)
-                            .toList())
-                    .forEach(fabric.network()::apply));
+        .forEach(dpid ->
+            NetworkCommands.removeFlows(
+                    DesiredRules.requestedBy(view, dpid, Forwarding.NAME).rules().stream()
+                        .map(FlowRule::key)
+                        .toList())
+                .forEach(fabric.network()::apply));
 
     assertThat(trace(PacketTracer.ofDesiredRules(view, false)).reason())
         .contains("no app forwards");

@@ -279,11 +279,10 @@ record Encoding(Writer writer, Reader reader) {
         (out, value, depth) -> {
           out.writeVarInt(((Map<?, ?>) value).size(), true);
           ((Map<?, ?>) value)
-              .forEach(
-                  (key, each) -> {
-                    keys.write(out, key, depth);
-                    values.write(out, each, depth);
-                  });
+              .forEach((key, each) -> {
+                keys.write(out, key, depth);
+                values.write(out, each, depth);
+              });
         },
         (in, depth) -> {
           Map<Object, Object> map = new HashMap<>();

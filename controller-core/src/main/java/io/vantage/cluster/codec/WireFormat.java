@@ -32,18 +32,16 @@ public record WireFormat<T>(
     return new WireFormat<>(
         type,
         message ->
-            last.updateAndGet(
-                    known ->
-                        known != null && known.message.equals(message)
-                            ? known
-                            : new Known<>(message, encode(message)))
+            last.updateAndGet(known ->
+                    known != null && known.message.equals(message)
+                        ? known
+                        : new Known<>(message, encode(message)))
                 .bytes,
         bytes ->
-            last.updateAndGet(
-                    known ->
-                        known != null && Arrays.equals(known.bytes, bytes)
-                            ? known
-                            : new Known<>(decode(bytes), bytes))
+            last.updateAndGet(known ->
+                    known != null && Arrays.equals(known.bytes, bytes)
+                        ? known
+                        : new Known<>(decode(bytes), bytes))
                 .message);
   }
 

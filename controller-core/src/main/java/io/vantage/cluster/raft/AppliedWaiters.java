@@ -39,11 +39,10 @@ final class AppliedWaiters {
     waiting.add(waiter);
     Scheduled timer =
         thread.schedule(timeout, () -> future.completeExceptionally(timedOut(index, timeout)));
-    future.whenComplete(
-        (reached, error) -> {
-          timer.cancel();
-          waiting.remove(waiter);
-        });
+    future.whenComplete((reached, error) -> {
+      timer.cancel();
+      waiting.remove(waiter);
+    });
     onEntryApplied(); // the index may have been reached in the meantime
     return future;
   }

@@ -174,12 +174,10 @@ public final class AtomixCluster implements Cluster {
     return memberRequests
         .addPartition(id)
         .thenCompose(stored -> Async.until(isUsable, settings.timing().proposal()))
-        .thenCompose(
-            usable ->
-                usable
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(
-                        new TimeoutException(id + " has no leader yet")));
+        .thenCompose(usable ->
+            usable
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new TimeoutException(id + " has no leader yet")));
   }
 
   @Override

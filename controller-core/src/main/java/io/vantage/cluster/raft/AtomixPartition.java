@@ -102,12 +102,11 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
    * committed before it joined, and may vote. It fails if the partition is closed first.
    */
   CompletableFuture<Void> ready() {
-    onLeadership(
-        leadership -> {
-          if (leadership.leader().isPresent()) {
-            completeIfReady();
-          }
-        });
+    onLeadership(leadership -> {
+      if (leadership.leader().isPresent()) {
+        completeIfReady();
+      }
+    });
     replica.rejoin.done.thenRun(() -> thread.execute(this::completeIfReady));
     failIfStopped(ready);
     return ready;
@@ -140,11 +139,10 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
 
   @Override
   public void onLeadership(Consumer<Leadership> listener) {
-    thread.execute(
-        () -> {
-          listeners.add(listener);
-          notifyListener(listener, replica.leadership());
-        });
+    thread.execute(() -> {
+      listeners.add(listener);
+      notifyListener(listener, replica.leadership());
+    });
   }
 
   @Override
@@ -345,12 +343,11 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   /** Leaves the partition, and fails all pending calls. */
   CompletableFuture<Void> close() {
     stopped = new IllegalStateException(id + " is closed");
-    thread.execute(
-        () -> {
-          failAll();
-          ready.completeExceptionally(stopped);
-          thread.close();
-        });
+    thread.execute(() -> {
+      failAll();
+      ready.completeExceptionally(stopped);
+      thread.close();
+    });
     return replica.shutdown();
   }
 }

@@ -111,10 +111,9 @@ final class ConnectivityMonitor {
     received.values().forEach(latest -> latest.report.byReplica.forEach(reached::putIfAbsent));
     List<ReplicaId> running =
         cluster.ids().stream()
-            .filter(
-                id ->
-                    reached.containsKey(id)
-                        || reached.values().stream().anyMatch(ids -> ids.contains(id)))
+            .filter(id ->
+                reached.containsKey(id)
+                    || reached.values().stream().anyMatch(ids -> ids.contains(id)))
             .toList();
     roundsSeen =
         Maps.toMap(
@@ -135,11 +134,10 @@ final class ConnectivityMonitor {
       List<ReplicaId> running, Map<ReplicaId, List<ReplicaId>> reached) {
     return running.stream()
         .filter(reached::containsKey)
-        .flatMap(
-            from ->
-                running.stream()
-                    .filter(to -> !to.equals(from) && !reached.get(from).contains(to))
-                    .map(to -> new Cut(from, to)))
+        .flatMap(from ->
+            running.stream()
+                .filter(to -> !to.equals(from) && !reached.get(from).contains(to))
+                .map(to -> new Cut(from, to)))
         .toList();
   }
 }

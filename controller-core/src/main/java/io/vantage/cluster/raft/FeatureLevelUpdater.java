@@ -77,14 +77,13 @@ final class FeatureLevelUpdater {
           target
               .get()
               .thenCompose(log::raiseLevel)
-              .whenComplete(
-                  (done, error) -> {
-                    beingRaised.remove(log.id());
-                    // It may have failed, or the system partition may have gone on meanwhile.
-                    if (log.level().isBelow(FeatureLevel.SUPPORTED)) {
-                      log.thread.schedule(INTERVAL, this::check);
-                    }
-                  });
+              .whenComplete((done, error) -> {
+                beingRaised.remove(log.id());
+                // It may have failed, or the system partition may have gone on meanwhile.
+                if (log.level().isBelow(FeatureLevel.SUPPORTED)) {
+                  log.thread.schedule(INTERVAL, this::check);
+                }
+              });
     }
   }
 

@@ -181,11 +181,10 @@ final class Heartbeats {
     return QUESTION
         .call(messaging.raft, other, question, timing.election())
         .thenAccept(response -> read(other, response))
-        .exceptionallyCompose(
-            error ->
-                isUnreachable(Async.unwrap(error))
-                    ? completedFuture(null)
-                    : cluster.raft(PartitionId.SYSTEM).voters.exchangeInTurn(other));
+        .exceptionallyCompose(error ->
+            isUnreachable(Async.unwrap(error))
+                ? completedFuture(null)
+                : cluster.raft(PartitionId.SYSTEM).voters.exchangeInTurn(other));
   }
 
   private static boolean isUnreachable(Throwable error) {

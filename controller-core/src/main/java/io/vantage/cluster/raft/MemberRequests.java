@@ -104,32 +104,28 @@ final class MemberRequests {
     return reconfiguration
         .probe(added)
         .thenApply(done -> new Response(true, Optional.empty()))
-        .exceptionally(
-            error ->
-                refusal(
-                    "%s at %s. Start it there, with an empty data directory and join = true"
-                        .formatted(
-                            Throwables.getCausalChain(error).get(1).getMessage(),
-                            added.address())));
+        .exceptionally(error ->
+            refusal(
+                "%s at %s. Start it there, with an empty data directory and join = true"
+                    .formatted(
+                        Throwables.getCausalChain(error).get(1).getMessage(), added.address())));
   }
 
   private CompletableFuture<Void> retry(
       Supplier<CompletableFuture<Response>> attempt, long startNanos) {
     return attempt
         .get()
-        .thenCompose(
-            response -> {
-              Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
-              if (response.accepted) {
-                return completedFuture(null);
-              } else if (response.refusal.isPresent()
-                  && elapsed.compareTo(REFUSAL_RETRY_TIME) > 0) {
-                return failedFuture(new MemberChangeException(response.refusal.get()));
-              } else if (elapsed.compareTo(system.settings.timing().proposal()) > 0) {
-                return failedFuture(new TimeoutException("no majority has confirmed the change"));
-              }
-              return Async.after(RETRY_DELAY).thenCompose(later -> retry(attempt, startNanos));
-            });
+        .thenCompose(response -> {
+          Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+          if (response.accepted) {
+            return completedFuture(null);
+          } else if (response.refusal.isPresent() && elapsed.compareTo(REFUSAL_RETRY_TIME) > 0) {
+            return failedFuture(new MemberChangeException(response.refusal.get()));
+          } else if (elapsed.compareTo(system.settings.timing().proposal()) > 0) {
+            return failedFuture(new TimeoutException("no majority has confirmed the change"));
+          }
+          return Async.after(RETRY_DELAY).thenCompose(later -> retry(attempt, startNanos));
+        });
   }
 
   private CompletableFuture<Response> sendToLeader(Request request) {
@@ -137,11 +133,10 @@ final class MemberRequests {
     return system
         .leadership()
         .leader()
-        .map(
-            leader ->
-                leader.equals(system.settings.local())
-                    ? handleOnLeader(request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    : callLeader(leader, request, timeout))
+        .map(leader ->
+            leader.equals(system.settings.local())
+                ? handleOnLeader(request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                : callLeader(leader, request, timeout))
         .orElse(completedFuture(RETRY))
         .exceptionally(error -> RETRY);
   }

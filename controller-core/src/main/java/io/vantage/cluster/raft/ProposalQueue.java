@@ -257,19 +257,15 @@ final class ProposalQueue {
         replica
             .appender
             .submit(batch)
-            .whenComplete(
-                (response, error) -> {
-                  if (response instanceof Batch.Response.Applied applied) {
-                    Executor thread = replica.isOnApplyThread() ? Runnable::run : partitionThread;
-                    thread.execute(() -> complete(sent.proposals, applied));
-                  }
-                  raftThread.execute(
-                      () ->
-                          onResponse(
-                              sent,
-                              sentInAttempt,
-                              error == null ? response : new Batch.Response.Retry()));
-                });
+            .whenComplete((response, error) -> {
+              if (response instanceof Batch.Response.Applied applied) {
+                Executor thread = replica.isOnApplyThread() ? Runnable::run : partitionThread;
+                thread.execute(() -> complete(sent.proposals, applied));
+              }
+              raftThread.execute(() ->
+                  onResponse(
+                      sent, sentInAttempt, error == null ? response : new Batch.Response.Retry()));
+            });
   }
 
   private void onResponse(InFlightBatch sent, int sentInAttempt, Batch.Response response) {

@@ -241,15 +241,14 @@ final class PeerServer extends ChannelInitializer<Channel> {
       unansweredBytes.addAndGet(cost);
       receiver
           .receive(from, subject, payload)
-          .whenComplete(
-              (response, error) -> {
-                boolean wasFull = unansweredBytes.getAndAdd(-cost) >= MAX_UNANSWERED_BYTES;
-                if (id.isPresent()) {
-                  onEventLoop(() -> respond(id.getAsLong(), response, error));
-                } else if (wasFull) {
-                  onEventLoop(this::applyBackpressure);
-                }
-              });
+          .whenComplete((response, error) -> {
+            boolean wasFull = unansweredBytes.getAndAdd(-cost) >= MAX_UNANSWERED_BYTES;
+            if (id.isPresent()) {
+              onEventLoop(() -> respond(id.getAsLong(), response, error));
+            } else if (wasFull) {
+              onEventLoop(this::applyBackpressure);
+            }
+          });
       applyBackpressure();
     }
 

@@ -293,13 +293,12 @@ final class TcpPeer {
     if (loop.isShuttingDown()) {
       return;
     }
-    loop.execute(
-        () -> {
-          if (channel == null && !closed) {
-            connectionLost = true;
-            connect();
-          }
-        });
+    loop.execute(() -> {
+      if (channel == null && !closed) {
+        connectionLost = true;
+        connect();
+      }
+    });
   }
 
   private void reconnect() {
@@ -324,14 +323,13 @@ final class TcpPeer {
   }
 
   void close() {
-    loop.execute(
-        () -> {
-          closed = true;
-          if (channel != null) {
-            channel.close();
-          }
-          failAll(new ConnectException("the network is closed"));
-        });
+    loop.execute(() -> {
+      closed = true;
+      if (channel != null) {
+        channel.close();
+      }
+      failAll(new ConnectException("the network is closed"));
+    });
   }
 
   private final class Outbound extends SimpleChannelInboundHandler<ByteBuf> {

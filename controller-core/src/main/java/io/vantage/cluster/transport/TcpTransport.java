@@ -126,14 +126,13 @@ public final class TcpTransport implements Transport {
           peers.remove(peer.raft.remote.id()).close();
         }
       }
-      members.forEach(
-          member ->
-              peers.computeIfAbsent(
-                  member.id(),
-                  id ->
-                      new Connections(
-                          peer(member, raftLoop, () -> receiver.processEnded(id)),
-                          peer(member, userLoop, () -> {}))));
+      members.forEach(member ->
+          peers.computeIfAbsent(
+              member.id(),
+              id ->
+                  new Connections(
+                      peer(member, raftLoop, () -> receiver.processEnded(id)),
+                      peer(member, userLoop, () -> {}))));
     }
 
     private TcpPeer peer(Replica member, EventLoop loop, Runnable onProcessEnded) {

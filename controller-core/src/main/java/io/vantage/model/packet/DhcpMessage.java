@@ -108,17 +108,16 @@ public record DhcpMessage(
     byte[] bytes = message.array();
     int at = message.arrayOffset();
     return options(message.position(FIXED_LENGTH + 4))
-        .map(
-            options ->
-                new DhcpMessage(
-                    operation == 2,
-                    message.getInt(4),
-                    (message.getShort(10) & BROADCAST_FLAG) != 0,
-                    HeaderReader.address(bytes, at + 12, 4),
-                    HeaderReader.address(bytes, at + 16, 4),
-                    HeaderReader.address(bytes, at + 24, 4),
-                    MacAddress.of(bytes, at + 28),
-                    options));
+        .map(options ->
+            new DhcpMessage(
+                operation == 2,
+                message.getInt(4),
+                (message.getShort(10) & BROADCAST_FLAG) != 0,
+                HeaderReader.address(bytes, at + 12, 4),
+                HeaderReader.address(bytes, at + 16, 4),
+                HeaderReader.address(bytes, at + 24, 4),
+                MacAddress.of(bytes, at + 28),
+                options));
   }
 
   /**

@@ -26,15 +26,13 @@ public final class Fragmenter {
   public static List<byte[]> split(byte[] frame) {
     return EthernetFrame.parse(frame)
         .filter(header -> frame.length - header.payloadOffset() > MTU)
-        .flatMap(
-            header ->
-                HeaderReader.IpHeader.of(frame, header.payloadOffset(), header.ethType())
-                    .filter(
-                        ip ->
-                            ip.fragment().isEmpty()
-                                && ip.end() - header.payloadOffset()
-                                    == (ip.isV4() ? HeaderReader.IPV4_LENGTH : IPV6_LENGTH))
-                    .map(ip -> split(frame, header.payloadOffset(), ip)))
+        .flatMap(header ->
+            HeaderReader.IpHeader.of(frame, header.payloadOffset(), header.ethType())
+                .filter(ip ->
+                    ip.fragment().isEmpty()
+                        && ip.end() - header.payloadOffset()
+                            == (ip.isV4() ? HeaderReader.IPV4_LENGTH : IPV6_LENGTH))
+                .map(ip -> split(frame, header.payloadOffset(), ip)))
         .orElse(List.of(frame));
   }
 

@@ -34,14 +34,13 @@ public final class FrameText {
    */
   public static String text(byte[] bytes) {
     return EthernetFrame.parse(bytes)
-        .map(
-            frame ->
-                "%s > %s, %s%s"
-                    .formatted(
-                        frame.src(),
-                        frame.dst().equals(MacAddress.BROADCAST) ? "broadcast" : frame.dst(),
-                        frame.vlan() == 0 ? "" : "VLAN " + frame.vlan() + ", ",
-                        EthernetHeader.isDiscovery(bytes) ? "link discovery" : payload(frame)))
+        .map(frame ->
+            "%s > %s, %s%s"
+                .formatted(
+                    frame.src(),
+                    frame.dst().equals(MacAddress.BROADCAST) ? "broadcast" : frame.dst(),
+                    frame.vlan() == 0 ? "" : "VLAN " + frame.vlan() + ", ",
+                    EthernetHeader.isDiscovery(bytes) ? "link discovery" : payload(frame)))
         .orElse(bytes.length + " bytes");
   }
 

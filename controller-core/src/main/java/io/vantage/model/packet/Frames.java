@@ -131,13 +131,11 @@ public final class Frames {
   public static Optional<InetAddress> addressInWhoHas(byte[] frame) {
     return EthernetFrame.parse(frame)
         .filter(parsed -> parsed.src().equals(CONTROLLER))
-        .flatMap(
-            parsed ->
-                parsed.payload() instanceof Payload.Ip ip
-                        && ip.transport()
-                            instanceof TransportHeader.NeighbourSolicitation solicitation
-                    ? Optional.of(solicitation.target())
-                    : parsed.probedAddress());
+        .flatMap(parsed ->
+            parsed.payload() instanceof Payload.Ip ip
+                    && ip.transport() instanceof TransportHeader.NeighbourSolicitation solicitation
+                ? Optional.of(solicitation.target())
+                : parsed.probedAddress());
   }
 
   /** Returns an unsolicited announcement to all hosts that {@code owner} now has this address. */

@@ -175,11 +175,10 @@ public final class PacketFields {
     return bundle.members().stream()
         .filter(isLive::test)
         .max(
-            Comparator.comparingInt(
-                port ->
-                    Hashing.murmur3_32_fixed(bundle.basis() << 16 | port)
-                        .hashLong(connection)
-                        .asInt()));
+            Comparator.comparingInt(port ->
+                Hashing.murmur3_32_fixed(bundle.basis() << 16 | port)
+                    .hashLong(connection)
+                    .asInt()));
   }
 
   /** Returns an exact match on the ingress port, the context and all fields of the frame. */

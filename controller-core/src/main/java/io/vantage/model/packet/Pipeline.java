@@ -276,13 +276,12 @@ public final class Pipeline {
     Optional<PacketFields> tracked = exceedsRate ? Optional.empty() : tables.track(action, packet);
     List<Action> inheritedSet = actionSet;
     if (tracked.isPresent() && action.table().isPresent()) {
-      onCopy(
-          () -> {
-            packet = tracked.get();
-            actionSet = inheritedSet;
-            lookup(action.table().getAsInt(), packet);
-            runActionSet();
-          });
+      onCopy(() -> {
+        packet = tracked.get();
+        actionSet = inheritedSet;
+        lookup(action.table().getAsInt(), packet);
+        runActionSet();
+      });
     }
     // The original packet keeps a translated address, but not the state of its connection.
     packet = untracked(tracked.orElse(packet));

@@ -17,14 +17,13 @@ public record TcpSegment(int srcPort, int dstPort, int sequence, int acknowledge
   /** Parses the TCP segment in a frame. Returns empty if there is none. */
   public static Optional<TcpSegment> parse(byte[] bytes, EthernetFrame frame) {
     return HeaderReader.segment(frame, bytes, HeaderReader.TCP, Frames.TCP_LENGTH)
-        .map(
-            header ->
-                new TcpSegment(
-                    header.getShort(0) & 0xffff,
-                    header.getShort(2) & 0xffff,
-                    header.getInt(4),
-                    header.getInt(8),
-                    header.get(13) & 0xff));
+        .map(header ->
+            new TcpSegment(
+                header.getShort(0) & 0xffff,
+                header.getShort(2) & 0xffff,
+                header.getInt(4),
+                header.getInt(8),
+                header.get(13) & 0xff));
   }
 
   /**

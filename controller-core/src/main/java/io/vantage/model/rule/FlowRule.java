@@ -69,9 +69,8 @@ public record FlowRule(
   /** Returns the actions that the rule applies, and those that it writes to the action set. */
   public Stream<Action> allActions() {
     return actions.stream()
-        .flatMap(
-            each ->
-                each instanceof Action.WriteActions set ? set.actions().stream() : Stream.of(each));
+        .flatMap(each ->
+            each instanceof Action.WriteActions set ? set.actions().stream() : Stream.of(each));
   }
 
   private static void check(String what, int value, int max) {

@@ -91,11 +91,10 @@ public final class MatchText {
   public static Match of(Map<String, String> values, TargetSwitch target) {
     List<Clause> clauses = new ArrayList<>();
     // For Ryu, dl_vlan 0x0000 means untagged. For Open vSwitch, it is a tag with the ID 0.
-    values.forEach(
-        (name, value) ->
-            clauses.add(
-                Clause.of(
-                    name.equals("dl_vlan") && value.equals("0x0000") ? "vlan_vid" : name, value)));
+    values.forEach((name, value) ->
+        clauses.add(
+            Clause.of(
+                name.equals("dl_vlan") && value.equals("0x0000") ? "vlan_vid" : name, value)));
     return of(clauses, target);
   }
 
@@ -184,12 +183,11 @@ public final class MatchText {
     }
     String specific = known.contains(MatchField.ICMPV6) ? name.replace("icmp_", "icmpv6_") : name;
     return Field.named(specific)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    UNSUPPORTED.matcher(name).matches()
-                        ? "Vantage does not support the field " + name + " of Open vSwitch"
-                        : "unknown field " + name + Spelling.hint(name, NAMES)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                UNSUPPORTED.matcher(name).matches()
+                    ? "Vantage does not support the field " + name + " of Open vSwitch"
+                    : "unknown field " + name + Spelling.hint(name, NAMES)));
   }
 
   /** Parses {@code vlan_tci}: three bits of priority, the bit {@link Field#TAGGED}, and the ID. */

@@ -106,12 +106,11 @@ public final class Drain {
     cluster.onConnectivity(checks::wake);
     network
         .view()
-        .subscribe(
-            (partition, index, event) -> {
-              if (event instanceof NetworkEvent.DrainChanged) {
-                checks.wake();
-              }
-            });
+        .subscribe((partition, index, event) -> {
+          if (event instanceof NetworkEvent.DrainChanged) {
+            checks.wake();
+          }
+        });
     // No event says that the state has become stale, or that the members have changed.
     var unused = thread.scheduleWithFixedDelay(checks::wake, 0, 1, TimeUnit.SECONDS);
   }
@@ -230,19 +229,18 @@ public final class Drain {
       cluster
           .partition(partition)
           .transfer(cluster.local(), transferTimeout)
-          .thenCompose(
-              outcome -> {
-                if (!(outcome instanceof TransferOutcome.Aborted)) {
-                  LOG.info("{} leads again: {}", cluster.local(), outcome);
-                } else if (isLastAttempt) {
-                  LOG.warn("{} could not take back {}: {}", cluster.local(), partition, outcome);
-                } else {
-                  return CompletableFuture.completedFuture(null);
-                }
-                // If this replica was drained again meanwhile, it must take the partition back
-                // later.
-                return network.change(() -> new ForgetFormerLeader(partition, true));
-              })
+          .thenCompose(outcome -> {
+            if (!(outcome instanceof TransferOutcome.Aborted)) {
+              LOG.info("{} leads again: {}", cluster.local(), outcome);
+            } else if (isLastAttempt) {
+              LOG.warn("{} could not take back {}: {}", cluster.local(), partition, outcome);
+            } else {
+              return CompletableFuture.completedFuture(null);
+            }
+            // If this replica was drained again meanwhile, it must take the partition back
+            // later.
+            return network.change(() -> new ForgetFormerLeader(partition, true));
+          })
           .whenComplete((done, error) -> transferring.remove(partition));
     }
   }

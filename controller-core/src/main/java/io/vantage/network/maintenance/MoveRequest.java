@@ -60,21 +60,19 @@ public final class MoveRequest implements NetworkListener {
     NetworkView.Subscription subscription = network.view().subscribe(this);
     network
         .submit(new NetworkCommand.BeginMove(dpid, to))
-        .thenCompose(
-            receipt -> {
-              beginIndex = receipt.index();
-              completeIfEnded();
-              return network.await(receipt, timeout);
-            })
-        .whenComplete(
-            (applied, error) -> {
-              if (error != null) {
-                result.completeExceptionally(Async.unwrap(error));
-              } else if (lastChangeIndex < beginIndex) {
-                // The command changed nothing, or its event came before we knew its index.
-                completeFromView();
-              }
-            });
+        .thenCompose(receipt -> {
+          beginIndex = receipt.index();
+          completeIfEnded();
+          return network.await(receipt, timeout);
+        })
+        .whenComplete((applied, error) -> {
+          if (error != null) {
+            result.completeExceptionally(Async.unwrap(error));
+          } else if (lastChangeIndex < beginIndex) {
+            // The command changed nothing, or its event came before we knew its index.
+            completeFromView();
+          }
+        });
     return result
         .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .whenComplete((done, error) -> subscription.close());

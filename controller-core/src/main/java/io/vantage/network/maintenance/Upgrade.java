@@ -63,11 +63,10 @@ public final class Upgrade {
         cluster
             .supportedLevels()
             .thenCompose(levels -> isDue(levels) ? finish(cluster, false) : completedFuture(null))
-            .exceptionally(
-                error -> {
-                  LOG.warn("the upgrade cannot be finished yet: {}", error.getMessage());
-                  return null;
-                });
+            .exceptionally(error -> {
+              LOG.warn("the upgrade cannot be finished yet: {}", error.getMessage());
+              return null;
+            });
   }
 
   private boolean isDue(Map<ReplicaId, FeatureLevel> levels) {
@@ -104,12 +103,9 @@ public final class Upgrade {
     return cluster
         .supportedLevels()
         .thenAccept(levels -> obstacle(cluster, levels, force).ifPresent(Upgrade::refuse))
-        .thenCompose(
-            all ->
-                Async.allOf(
-                    cluster.partitions().values().stream()
-                        .map(Upgrade::requireEqualStates)
-                        .toList()))
+        .thenCompose(all ->
+            Async.allOf(
+                cluster.partitions().values().stream().map(Upgrade::requireEqualStates).toList()))
         .thenCompose(equal -> cluster.raiseLevel(FeatureLevel.SUPPORTED))
         .thenCompose(
             raised -> Async.until(() -> !cluster.level().isBelow(FeatureLevel.SUPPORTED), INTERVAL))
@@ -135,12 +131,11 @@ public final class Upgrade {
 
   private static CompletableFuture<Void> requireEqualStates(PartitionLog log) {
     return log.compareStates()
-        .thenAccept(
-            hashes -> {
-              if (!hashes.areEqual()) {
-                refuse("the states of partition " + log.id() + " differ. See 'vantage alarm list'");
-              }
-            });
+        .thenAccept(hashes -> {
+          if (!hashes.areEqual()) {
+            refuse("the states of partition " + log.id() + " differ. See 'vantage alarm list'");
+          }
+        });
   }
 
   private static void refuse(String reason) {

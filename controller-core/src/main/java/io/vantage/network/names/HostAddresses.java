@@ -50,9 +50,8 @@ public final class HostAddresses {
    */
   public Optional<InetAddress> assumedAddress(String name) {
     return NetworkNames.mininetAddress(name)
-        .filter(
-            any ->
-                names.idsOf(Names.Kind.HOST, name).isEmpty() && DeclaredHost.all(view).isEmpty());
+        .filter(any ->
+            names.idsOf(Names.Kind.HOST, name).isEmpty() && DeclaredHost.all(view).isEmpty());
   }
 
   /**

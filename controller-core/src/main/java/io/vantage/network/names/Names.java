@@ -114,15 +114,14 @@ public final class Names {
   public String insertInto(String text) {
     return ID_IN_TEXT
         .matcher(text)
-        .replaceAll(
-            id -> {
-              String sw = label(Kind.SWITCH, id.group(1));
-              if (id.group(2) == null || sw.equals(id.group(1))) {
-                return sw + Strings.nullToEmpty(id.group(2));
-              }
-              String port = all(Kind.PORT).getOrDefault(id.group(), id.group(2).substring(1));
-              return port.startsWith(sw + "-") ? port : sw + "/" + port;
-            });
+        .replaceAll(id -> {
+          String sw = label(Kind.SWITCH, id.group(1));
+          if (id.group(2) == null || sw.equals(id.group(1))) {
+            return sw + Strings.nullToEmpty(id.group(2));
+          }
+          String port = all(Kind.PORT).getOrDefault(id.group(), id.group(2).substring(1));
+          return port.startsWith(sw + "-") ? port : sw + "/" + port;
+        });
   }
 
   /**

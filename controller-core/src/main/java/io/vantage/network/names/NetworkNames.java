@@ -71,12 +71,11 @@ public final class NetworkNames {
     }
     String prefix = key(kind, "");
     view.configuration()
-        .forEach(
-            (key, name) -> {
-              if (key.startsWith(prefix)) {
-                names.put(key.substring(prefix.length()).replace('-', ':').replace('.', '/'), name);
-              }
-            });
+        .forEach((key, name) -> {
+          if (key.startsWith(prefix)) {
+            names.put(key.substring(prefix.length()).replace('-', ':').replace('.', '/'), name);
+          }
+        });
     names.values().removeIf(name -> !Names.isName(name));
     return names;
   }
@@ -114,9 +113,8 @@ public final class NetworkNames {
       EnumSet.complementOf(EnumSet.of(Stage.EXTERNAL))
           .forEach(stage -> names.put(Integer.toString(stage.ordinal()), nameOf(stage)));
       AppTables.all(view)
-          .forEach(
-              (table, app) ->
-                  names.put(table.toString(), names.containsValue(app) ? "app-" + app : app));
+          .forEach((table, app) ->
+              names.put(table.toString(), names.containsValue(app) ? "app-" + app : app));
       if (!AppTables.all(view).isEmpty()) {
         Stream.of(AppStage.values())
             .forEach(stage -> names.put(Integer.toString(stage.number()), "apps-" + nameOf(stage)));

@@ -114,12 +114,11 @@ public final class NetworkStateMachine implements StateMachine {
     PartitionState restored = new PartitionState(partition, copies, pendingEvents::add);
     Snapshots.read(restored, in);
     PartitionState old = state;
-    restored.moves.bySwitch.forEach(
-        (dpid, moveState) -> {
-          if (moveState instanceof MoveState.Gone && old.topology.hasStateOf(dpid)) {
-            copies.keepReleasedCopy(dpid, partition, old);
-          }
-        });
+    restored.moves.bySwitch.forEach((dpid, moveState) -> {
+      if (moveState instanceof MoveState.Gone && old.topology.hasStateOf(dpid)) {
+        copies.keepReleasedCopy(dpid, partition, old);
+      }
+    });
     state = restored;
     restored
         .moves

@@ -41,17 +41,16 @@ record PartitionCopy(
   static PartitionCopy of(PartitionState state) {
     Map<DatapathId, MoveState> moveStates = new HashMap<>(state.moves.bySwitch);
     Map<DatapathId, Contents> switches = new HashMap<>();
-    state.topology.switches.forEach(
-        (id, switchState) -> {
-          moveStates.put(id, state.moves.of(id));
-          switches.put(
-              id,
-              new Contents(
-                  new KnownSwitch(switchState.sw().withConnected(false), state.partition),
-                  List.copyOf(state.meters.of(id).values()),
-                  List.copyOf(state.groups.of(id).values()),
-                  List.copyOf(state.flows.of(id).values())));
-        });
+    state.topology.switches.forEach((id, switchState) -> {
+      moveStates.put(id, state.moves.of(id));
+      switches.put(
+          id,
+          new Contents(
+              new KnownSwitch(switchState.sw().withConnected(false), state.partition),
+              List.copyOf(state.meters.of(id).values()),
+              List.copyOf(state.groups.of(id).values()),
+              List.copyOf(state.flows.of(id).values())));
+    });
     return new PartitionCopy(
         moveStates, switches, List.copyOf(state.states.all()), state.system.configuration());
   }
@@ -113,10 +112,9 @@ record PartitionCopy(
     return Stream.concat(
             newestFirst.stream().filter(copy -> copy.moveStates.get(id) instanceof Owned),
             newestFirst.stream()
-                .filter(
-                    copy ->
-                        copy.moveStates.get(id) instanceof Frozen frozen
-                            && frozen.moveId() == newestMoveId))
+                .filter(copy ->
+                    copy.moveStates.get(id) instanceof Frozen frozen
+                        && frozen.moveId() == newestMoveId))
         .findFirst();
   }
 

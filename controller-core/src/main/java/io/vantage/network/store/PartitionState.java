@@ -88,11 +88,10 @@ final class PartitionState {
     system = new SystemStore(events);
     topology = new TopologyStore(copies, events);
     states =
-        new StateStore(
-            event -> {
-              KnownLinks.changedBy(event).ifPresent(copies::changed);
-              events.accept(event);
-            });
+        new StateStore(event -> {
+          KnownLinks.changedBy(event).ifPresent(copies::changed);
+          events.accept(event);
+        });
     flows = new DesiredStore<>(DesiredStore.Kind.FLOWS, this);
     groups = new DesiredStore<>(DesiredStore.Kind.GROUPS, this);
     meters = new DesiredStore<>(DesiredStore.Kind.METERS, this);

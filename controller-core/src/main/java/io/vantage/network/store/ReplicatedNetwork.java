@@ -64,11 +64,10 @@ public final class ReplicatedNetwork implements Network {
     this.waitTimeout = waitTimeout;
     this.gate = new StartGate(waitTimeout);
     view.subscribe(this::onEvent);
-    cluster.onPartitionCount(
-        count -> {
-          view.setPartitions(count);
-          gate.open();
-        });
+    cluster.onPartitionCount(count -> {
+      view.setPartitions(count);
+      gate.open();
+    });
   }
 
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
@@ -108,14 +107,13 @@ public final class ReplicatedNetwork implements Network {
       CompletableFuture<Receipt> result = new CompletableFuture<>();
       gate.pass(() -> propose(command, update, mayLinger))
           .thenApply(ReplicatedNetwork::receipt)
-          .whenComplete(
-              (receipt, error) -> {
-                if (error == null) {
-                  result.complete(receipt);
-                } else {
-                  result.completeExceptionally(Async.unwrap(error));
-                }
-              });
+          .whenComplete((receipt, error) -> {
+            if (error == null) {
+              result.complete(receipt);
+            } else {
+              result.completeExceptionally(Async.unwrap(error));
+            }
+          });
       return result;
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
@@ -336,11 +334,10 @@ public final class ReplicatedNetwork implements Network {
         cluster
             .partition(committed.partition())
             .awaitApplied(committed.index(), waitTimeout)
-            .whenComplete(
-                (applied, late) -> {
-                  decrementInFlight();
-                  resendWaiting();
-                });
+            .whenComplete((applied, late) -> {
+              decrementInFlight();
+              resendWaiting();
+            });
         return;
       }
       // Decrement before completing the result, so that the caller's next command need not wait.

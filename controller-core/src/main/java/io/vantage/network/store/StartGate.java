@@ -27,14 +27,13 @@ final class StartGate {
       if (!result.isDone()) {
         CompletableFuture.completedFuture(proposal)
             .thenCompose(Supplier::get)
-            .whenComplete(
-                (committed, error) -> {
-                  if (error == null) {
-                    result.complete(committed);
-                  } else {
-                    result.completeExceptionally(error);
-                  }
-                });
+            .whenComplete((committed, error) -> {
+              if (error == null) {
+                result.complete(committed);
+              } else {
+                result.completeExceptionally(error);
+              }
+            });
       }
     }
   }

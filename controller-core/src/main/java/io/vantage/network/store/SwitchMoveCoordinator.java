@@ -144,19 +144,18 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
     } catch (RuntimeException e) {
       phase = CompletableFuture.failedFuture(e);
     }
-    phase.whenComplete(
-        (done, error) -> {
-          switchesWithRunningPhase.remove(move.dpid());
-          if (error == null) {
-            resumeMoves();
-          } else {
-            LOG.info(
-                "Move of switch {} failed in phase {} and will be retried: {}",
-                move.dpid(),
-                move.phase(),
-                Async.unwrap(error).toString());
-          }
-        });
+    phase.whenComplete((done, error) -> {
+      switchesWithRunningPhase.remove(move.dpid());
+      if (error == null) {
+        resumeMoves();
+      } else {
+        LOG.info(
+            "Move of switch {} failed in phase {} and will be retried: {}",
+            move.dpid(),
+            move.phase(),
+            Async.unwrap(error).toString());
+      }
+    });
   }
 
   private CompletableFuture<?> prepare(SwitchMove move) {
@@ -219,12 +218,11 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
 
   private CompletableFuture<?> complete(SwitchMove move) {
     return activate(move)
-        .thenCompose(
-            active -> {
-              long frozenNanos = frozenNanos(move);
-              return propose(move.from(), new NetworkCommand.ReleaseSwitch(move.dpid(), move.id()))
-                  .thenCompose(released -> end(move, frozenNanos));
-            });
+        .thenCompose(active -> {
+          long frozenNanos = frozenNanos(move);
+          return propose(move.from(), new NetworkCommand.ReleaseSwitch(move.dpid(), move.id()))
+              .thenCompose(released -> end(move, frozenNanos));
+        });
   }
 
   /**
@@ -248,11 +246,10 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
         new NetworkCommand.ActivateSwitch(
             move.dpid(), move.id(), frozenState.generation() + GENERATION_GAP);
     return propose(move.to(), activation)
-        .exceptionallyCompose(
-            error ->
-                Async.unwrap(error) instanceof CommandRejectedException
-                    ? stage(move).thenCompose(again -> propose(move.to(), activation))
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            Async.unwrap(error) instanceof CommandRejectedException
+                ? stage(move).thenCompose(again -> propose(move.to(), activation))
+                : CompletableFuture.failedFuture(error));
   }
 
   private long frozenNanos(SwitchMove move) {
@@ -270,19 +267,18 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
   private CompletableFuture<?> end(SwitchMove move, long frozenNanos) {
     return proposeAndAwait(
             PartitionId.SYSTEM, new NetworkCommand.EndMove(move.dpid(), move.id(), frozenNanos))
-        .thenAccept(
-            ended -> {
-              startNanosByMove.remove(move.id());
-              freezeNanosByMove.remove(move.id());
-              LOG.info(
-                  "Move of switch {} from {} to {}: {}{}. Commands waited for {} ms",
-                  move.dpid(),
-                  move.from(),
-                  move.to(),
-                  move.phase(),
-                  move.reason().isEmpty() ? "" : ", because " + move.reason(),
-                  frozenNanos / 1e6);
-            });
+        .thenAccept(ended -> {
+          startNanosByMove.remove(move.id());
+          freezeNanosByMove.remove(move.id());
+          LOG.info(
+              "Move of switch {} from {} to {}: {}{}. Commands waited for {} ms",
+              move.dpid(),
+              move.from(),
+              move.to(),
+              move.phase(),
+              move.reason().isEmpty() ? "" : ", because " + move.reason(),
+              frozenNanos / 1e6);
+        });
   }
 
   private CompletableFuture<Receipt> propose(PartitionId partition, NetworkCommand command) {

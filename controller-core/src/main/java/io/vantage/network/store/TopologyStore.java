@@ -216,11 +216,10 @@ final class TopologyStore {
   void removeAddresses(NetworkCommand.RemoveAddresses remove) {
     hostAt(remove.dpid(), new HostKey(remove.mac(), remove.vlan()))
         .filter(old -> old.location().equals(remove.location()))
-        .ifPresent(
-            old ->
-                put(
-                    Optional.of(old),
-                    old.withAddresses(difference(old.addresses(), remove.addresses()))));
+        .ifPresent(old ->
+            put(
+                Optional.of(old),
+                old.withAddresses(difference(old.addresses(), remove.addresses()))));
   }
 
   private void put(Optional<Host> old, Host host) {

@@ -110,9 +110,8 @@ public final class TopologyDraft {
 
   private void setPorts(Map<ConnectPoint, Port> before, Map<ConnectPoint, Port> after) {
     ports = ports.minusAll(Sets.difference(before.keySet(), after.keySet()));
-    after.forEach(
-        (location, port) ->
-            ports = port.equals(before.get(location)) ? ports : ports.plus(location, port));
+    after.forEach((location, port) ->
+        ports = port.equals(before.get(location)) ? ports : ports.plus(location, port));
   }
 
   private void setVisible(Link link, boolean visible) {

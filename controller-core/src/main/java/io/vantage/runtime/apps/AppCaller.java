@@ -20,11 +20,10 @@ public record AppCaller<S>(AppRuntime runtime, Class<S> type) {
   public <T> CompletableFuture<Optional<T>> call(String what, Function<S, T> code) {
     CompletableFuture<Optional<T>> result = new CompletableFuture<>();
     Runnable calling = () -> result.complete(runtime.instance().map(type::cast).map(code));
-    runtime.thread.execute(
-        () -> {
-          runtime.callSafely(what, calling);
-          result.complete(Optional.empty());
-        });
+    runtime.thread.execute(() -> {
+      runtime.callSafely(what, calling);
+      result.complete(Optional.empty());
+    });
     return result;
   }
 }

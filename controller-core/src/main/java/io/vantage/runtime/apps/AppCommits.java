@@ -69,12 +69,11 @@ final class AppCommits {
 
   private <T> CompletableFuture<T> logFailure(CompletableFuture<T> commit) {
     return app.forApp(
-        commit.whenComplete(
-            (done, error) -> {
-              if (error != null) {
-                log.warn("could not commit a change of app {}", app.name, error);
-              }
-            }));
+        commit.whenComplete((done, error) -> {
+          if (error != null) {
+            log.warn("could not commit a change of app {}", app.name, error);
+          }
+        }));
   }
 
   CompletableFuture<?> claimTable() {

@@ -48,11 +48,10 @@ final class AppSettings<C extends Record> implements NetworkListener {
                 && change.key().equals(Apps.settingsKey(app.name))
             || event instanceof NetworkEvent.PartitionRestored;
     if (affectsApp && isDeliveryPending.compareAndSet(false, true)) {
-      app.thread.execute(
-          () -> {
-            isDeliveryPending.set(false);
-            apply();
-          });
+      app.thread.execute(() -> {
+        isDeliveryPending.set(false);
+        apply();
+      });
     }
   }
 

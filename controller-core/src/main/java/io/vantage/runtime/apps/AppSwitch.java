@@ -130,16 +130,15 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports, Optional<Turn> turn
   /** Reports a failure to the app. A change that has not ended yet counts as a success. */
   private boolean change(FlowRule rule, CompletableFuture<Boolean> change) {
     return change
-        .exceptionally(
-            error -> {
-              reports.refused(
-                  new Refusal(
-                      id(),
-                      "rule " + RuleText.text(rule),
-                      String.valueOf(Async.unwrap(error).getMessage()),
-                      /* isStored= */ false));
-              return true;
-            })
+        .exceptionally(error -> {
+          reports.refused(
+              new Refusal(
+                  id(),
+                  "rule " + RuleText.text(rule),
+                  String.valueOf(Async.unwrap(error).getMessage()),
+                  /* isStored= */ false));
+          return true;
+        })
         .getNow(true);
   }
 
@@ -159,9 +158,8 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports, Optional<Turn> turn
         ? handle.removeEphemeral(rule)
         : change(
             rule,
-            app.table.use(
-                table ->
-                    remove(app.context.commits.place(rule.toBuilder().drop().build(), table))));
+            app.table.use(table ->
+                remove(app.context.commits.place(rule.toBuilder().drop().build(), table))));
   }
 
   private CompletableFuture<Boolean> remove(FlowRule rule) {

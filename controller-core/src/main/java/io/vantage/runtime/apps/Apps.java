@@ -285,12 +285,11 @@ public final class Apps implements AutoCloseable {
         ? AppTables.all(network.view()).values().stream()
             .filter(app -> Cookies.isOf(app, cookie))
             .findAny()
-            .map(
-                app ->
-                    Composition.undo(found).toBuilder()
-                        .owner(app)
-                        .cookie(cookie & Cookies.MAX_OF_APP)
-                        .build())
+            .map(app ->
+                Composition.undo(found).toBuilder()
+                    .owner(app)
+                    .cookie(cookie & Cookies.MAX_OF_APP)
+                    .build())
             .orElse(found)
         : found;
   }

@@ -158,10 +158,9 @@ public final class Composer implements InternalApp {
     rulesChanged(sw.id());
     List<Integer> meters =
         view.meters(sw.id()).stream()
-            .filter(
-                entry ->
-                    entry.state() == FlowState.ADDED
-                        && !entry.meter().owner().equals(Stage.LIMITS.owner()))
+            .filter(entry ->
+                entry.state() == FlowState.ADDED
+                    && !entry.meter().owner().equals(Stage.LIMITS.owner()))
             .map(entry -> entry.meter().id())
             .toList();
     return new CompositionRules(sw.id(), tables, rules, meters)
@@ -215,21 +214,18 @@ public final class Composer implements InternalApp {
       switches
           .active(dpid)
           .filter(sw -> sw.egress().composition().mode() == Composition.Mode.SHARED)
-          .ifPresent(
-              sw ->
-                  conflicts.check(
-                      Stream.concat(
-                              Lists.reverse(sw.ephemeral.rules()).stream()
-                                  .filter(Composition::includes),
-                              storedRules(dpid).stream()
-                                  .sorted(Comparator.comparingLong(FlowEntry::revision).reversed())
-                                  .map(FlowEntry::rule))
-                          // This leaves out the copies for fragments, which another app makes.
-                          .filter(
-                              rule ->
-                                  apps.getOrDefault(rule.table(), rule.owner())
-                                      .equals(rule.owner()))
-                          .toList()));
+          .ifPresent(sw ->
+              conflicts.check(
+                  Stream.concat(
+                          Lists.reverse(sw.ephemeral.rules()).stream()
+                              .filter(Composition::includes),
+                          storedRules(dpid).stream()
+                              .sorted(Comparator.comparingLong(FlowEntry::revision).reversed())
+                              .map(FlowEntry::rule))
+                      // This leaves out the copies for fragments, which another app makes.
+                      .filter(rule ->
+                          apps.getOrDefault(rule.table(), rule.owner()).equals(rule.owner()))
+                      .toList()));
     }
   }
 
@@ -241,17 +237,16 @@ public final class Composer implements InternalApp {
     InternalContext context = started.orElseThrow().context;
     return requests
         .whenAllHaveTables()
-        .thenCompose(
-            done -> {
-              Topology topology = network.view().topology();
-              List<FlowKey> keys =
-                  topology.switches().values().stream()
-                      .filter(SwitchInfo::connected)
-                      .flatMap(sw -> requests.rulesOf(sw, topology, context.paths()).stream())
-                      .map(FlowRule::key)
-                      .toList();
-              return context.whenInstalled(keys, timeout).thenCompose(refused -> whenInForce(keys));
-            })
+        .thenCompose(done -> {
+          Topology topology = network.view().topology();
+          List<FlowKey> keys =
+              topology.switches().values().stream()
+                  .filter(SwitchInfo::connected)
+                  .flatMap(sw -> requests.rulesOf(sw, topology, context.paths()).stream())
+                  .map(FlowRule::key)
+                  .toList();
+          return context.whenInstalled(keys, timeout).thenCompose(refused -> whenInForce(keys));
+        })
         .exceptionally(late -> null)
         .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
@@ -270,10 +265,9 @@ public final class Composer implements InternalApp {
             .flatMap(key -> view.flow(key).stream())
             .filter(entry -> entry.state() == FlowState.ADDED)
             .map(FlowEntry::rule)
-            .filter(
-                rule ->
-                    Composition.asks(rule)
-                        || kinds.add(List.of(rule.dpid(), rule.table(), rule.meter())))
+            .filter(rule ->
+                Composition.asks(rule)
+                    || kinds.add(List.of(rule.dpid(), rule.table(), rule.meter())))
             .collect(Collectors.toCollection(ConcurrentLinkedQueue::new));
     waiting.removeIf(rule -> CompositionRules.isInForce(rule, view));
     if (waiting.isEmpty()) {
@@ -288,13 +282,12 @@ public final class Composer implements InternalApp {
           }
         };
     NetworkView.Subscription subscription =
-        view.subscribe(
-            (partition, index, event) -> {
-              if (event instanceof NetworkEvent.FlowChanged changed
-                  && changed.entry().rule().owner().equals(OWNER)) {
-                check.accept(rule -> rule.dpid().equals(changed.entry().rule().dpid()));
-              }
-            });
+        view.subscribe((partition, index, event) -> {
+          if (event instanceof NetworkEvent.FlowChanged changed
+              && changed.entry().rule().owner().equals(OWNER)) {
+            check.accept(rule -> rule.dpid().equals(changed.entry().rule().dpid()));
+          }
+        });
     var unused = done.whenComplete((none, error) -> subscription.close());
     check.accept(any -> true);
     started.orElseThrow().context.schedule(IN_FORCE_TIMEOUT, () -> done.complete(null));

@@ -27,15 +27,13 @@ public final class FailClosed {
 
   /** Keeps the filters up to date, and calls a listener after each change. */
   void follow(NetworkView view, Runnable onChange) {
-    view.subscribe(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.PartitionRestored
-              || (event instanceof NetworkEvent.ConfigurationChanged changed
-                  && isKey(changed.key()))) {
-            read(view);
-            onChange.run();
-          }
-        });
+    view.subscribe((partition, index, event) -> {
+      if (event instanceof NetworkEvent.PartitionRestored
+          || (event instanceof NetworkEvent.ConfigurationChanged changed && isKey(changed.key()))) {
+        read(view);
+        onChange.run();
+      }
+    });
     read(view);
   }
 
@@ -48,11 +46,10 @@ public final class FailClosed {
   private synchronized void read(NetworkView view) {
     ImmutableListMultimap.Builder<String, PacketFilter> all = ImmutableListMultimap.builder();
     Maps.filterKeys(view.configuration(), FailClosed::isKey)
-        .forEach(
-            (key, text) ->
-                all.putAll(
-                    key.substring(Apps.KEY_PREFIX.length(), key.length() - KEY_SUFFIX.length()),
-                    text.lines().map(FailClosed::parse).toList()));
+        .forEach((key, text) ->
+            all.putAll(
+                key.substring(Apps.KEY_PREFIX.length(), key.length() - KEY_SUFFIX.length()),
+                text.lines().map(FailClosed::parse).toList()));
     byApp = all.build();
   }
 

@@ -186,13 +186,11 @@ final class PacketOffer {
             entry -> entry.rule().table() == table && fields.meets(entry.rule().match()))
         .stream()
         .map(FlowEntry::rule)
-        .filter(
-            rule ->
-                rule.actions().stream()
-                    .anyMatch(
-                        action ->
-                            action instanceof Action.Output output
-                                && output.port() == PortNumbers.CONTROLLER))
+        .filter(rule ->
+            rule.actions().stream()
+                .anyMatch(action ->
+                    action instanceof Action.Output output
+                        && output.port() == PortNumbers.CONTROLLER))
         .findFirst();
   }
 
@@ -248,14 +246,13 @@ final class PacketOffer {
       finish();
       return;
     }
-    from.onEventLoop(
-        () -> {
-          if (from.isActive()) {
-            offerTo(apps.after(turn.app));
-          } else {
-            startAgain();
-          }
-        });
+    from.onEventLoop(() -> {
+      if (from.isActive()) {
+        offerTo(apps.after(turn.app));
+      } else {
+        startAgain();
+      }
+    });
   }
 
   /** Returns whether this replica can still drop or forward the packet as the apps have decided. */
@@ -357,10 +354,8 @@ final class PacketOffer {
     List<Action> actions = new ArrayList<>();
     packet.context().fields().stream()
         .filter(each -> each.field() == Field.METADATA || each.field().compareTo(Field.REG0) >= 0)
-        .filter(
-            each ->
-                each.field() == Composition.ASKED
-                    || !ReservedMetadata.REGISTERS.contains(each.field()))
+        .filter(each ->
+            each.field() == Composition.ASKED || !ReservedMetadata.REGISTERS.contains(each.field()))
         .forEach(register -> actions.add(new Action.SetField(register)));
     Collections.addAll(actions, marks);
     actions.add(new Action.Resubmit(table));

@@ -92,16 +92,14 @@ final class PacketRequests {
     List<Request> all = new ArrayList<>(requests);
     failClosed
         .byApp()
-        .forEach(
-            (app, filter) -> {
-              Optional<OwnTable> table =
-                  Optional.of(new OwnTable(network, app, /* yields= */ false, any -> true));
-              all.add(
-                  filter.match().equals(Match.ANY)
-                      ? new Request(
-                          table, Stage.FLOOD, Match.of(MatchField.UNICAST), filter::appliesTo)
-                      : new Request(table, Stage.FORWARDING, filter.match(), filter::appliesTo));
-            });
+        .forEach((app, filter) -> {
+          Optional<OwnTable> table =
+              Optional.of(new OwnTable(network, app, /* yields= */ false, any -> true));
+          all.add(
+              filter.match().equals(Match.ANY)
+                  ? new Request(table, Stage.FLOOD, Match.of(MatchField.UNICAST), filter::appliesTo)
+                  : new Request(table, Stage.FORWARDING, filter.match(), filter::appliesTo));
+        });
     return all;
   }
 
@@ -111,11 +109,10 @@ final class PacketRequests {
       // Only a rule of the app itself can give a packet metadata, and that rule can send it too.
       if (request.switches.test(sw.id()) && request.match.get(Field.METADATA).isEmpty()) {
         template(request, sw)
-            .ifPresent(
-                rule ->
-                    topology.portsOf(sw.id()).stream()
-                        .filter(port -> paths.isEntry(port.connectPoint()))
-                        .forEach(port -> atPort(rule, port.number()).ifPresent(rules::add)));
+            .ifPresent(rule ->
+                topology.portsOf(sw.id()).stream()
+                    .filter(port -> paths.isEntry(port.connectPoint()))
+                    .forEach(port -> atPort(rule, port.number()).ifPresent(rules::add)));
       }
     }
     return List.copyOf(rules);

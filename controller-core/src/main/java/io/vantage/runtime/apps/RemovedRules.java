@@ -57,10 +57,9 @@ public final class RemovedRules {
         stored
             .filter(entry -> hasExpired || entry.state() == FlowState.PENDING_REMOVE)
             .map(FlowEntry::rule)
-            .or(
-                () ->
-                    Optional.ofNullable(
-                        recent.getIfPresent(new Identity(reported.key(), reported.cookie()))))
+            .or(() ->
+                Optional.ofNullable(
+                    recent.getIfPresent(new Identity(reported.key(), reported.cookie()))))
             .or(() -> stored.map(FlowEntry::rule))
             .orElseGet(() -> flow.rule().withCookie(Cookies.withoutTag(reported.cookie())));
     return new FlowRemoved(

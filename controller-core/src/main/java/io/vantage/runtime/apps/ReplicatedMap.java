@@ -84,17 +84,16 @@ record ReplicatedMap<V>(
   @Override
   public void onChange(BiConsumer<String, Optional<V>> listener) {
     Set<String> knownKeys = ConcurrentHashMap.newKeySet();
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.StateChanged changed) {
-            StateKey key = changed.entry().key();
-            if (entries.owns(key)) {
-              notifyListener(key.key(), knownKeys, listener);
-            }
-          } else if (event instanceof NetworkEvent.PartitionRestored) {
-            notifyOfAllKeys(knownKeys, listener);
-          }
-        });
+    context.onEvent((partition, index, event) -> {
+      if (event instanceof NetworkEvent.StateChanged changed) {
+        StateKey key = changed.entry().key();
+        if (entries.owns(key)) {
+          notifyListener(key.key(), knownKeys, listener);
+        }
+      } else if (event instanceof NetworkEvent.PartitionRestored) {
+        notifyOfAllKeys(knownKeys, listener);
+      }
+    });
     notifyOfAllKeys(knownKeys, listener);
   }
 

@@ -35,17 +35,16 @@ public final class RuleQuota {
     rules.stream()
         .filter(rule -> view.flow(rule.key()).isEmpty())
         .forEach(rule -> added.add(rule.owner()));
-    added.forEachEntry(
-        (app, count) -> {
-          Long credit = credits.getIfPresent(app);
-          long left = (credit == null || credit < count ? limit - rulesOf(app) : credit) - count;
-          if (left < 0) {
-            throw new CommandRejectedException(
-                "app %s may store %d rules, which is what the heap of this replica allows. Remove some, or give them a timeout"
-                    .formatted(app, limit));
-          }
-          credits.put(app, left);
-        });
+    added.forEachEntry((app, count) -> {
+      Long credit = credits.getIfPresent(app);
+      long left = (credit == null || credit < count ? limit - rulesOf(app) : credit) - count;
+      if (left < 0) {
+        throw new CommandRejectedException(
+            "app %s may store %d rules, which is what the heap of this replica allows. Remove some, or give them a timeout"
+                .formatted(app, limit));
+      }
+      credits.put(app, left);
+    });
   }
 
   private long rulesOf(String app) {

@@ -193,9 +193,8 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   @Override
   public void onMastered(Consumer<DatapathId> listener) {
     registrations.track(
-        switches.onMastered(
-            dpid ->
-                app.thread.execute(() -> app.callSafely("an event", () -> listener.accept(dpid)))));
+        switches.onMastered(dpid ->
+            app.thread.execute(() -> app.callSafely("an event", () -> listener.accept(dpid)))));
   }
 
   @Override
@@ -214,12 +213,11 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   public void onError(Consumer<Refusal> listener) {
     if (reports.errorListeners.isEmpty()) {
       registrations.track(
-          view.subscribe(
-              (partition, index, event) ->
-                  reports
-                      .refusalIn(event)
-                      .filter(refusal -> leads(refusal.dpid()))
-                      .ifPresent(reports::refused)));
+          view.subscribe((partition, index, event) ->
+              reports
+                  .refusalIn(event)
+                  .filter(refusal -> leads(refusal.dpid()))
+                  .ifPresent(reports::refused)));
     }
     reports.errorListeners.add(listener);
   }
@@ -354,11 +352,10 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
                 .number()
                 .map(channel::flowStatistics)
                 .orElse(CompletableFuture.completedFuture(List.of()))
-                .thenApply(
-                    all ->
-                        all.stream()
-                            .filter(each -> each.isFullyDecoded() && !each.rule().isTableMiss())
-                            .toList()));
+                .thenApply(all ->
+                    all.stream()
+                        .filter(each -> each.isFullyDecoded() && !each.rule().isTableMiss())
+                        .toList()));
   }
 
   @Override

@@ -191,13 +191,12 @@ public record CompositionRules(
   private List<FlowRule.Builder> metering() {
     List<Action> toNextMeter = List.of(new Action.Pop(METER), resubmit(AppStage.METERS));
     List<FlowRule.Builder> metering = new ArrayList<>();
-    meters.forEach(
-        meter ->
-            metering.add(
-                rule(AppStage.METERS, 1, "the meter of an app")
-                    .match(METER.is(meter))
-                    .meter(meter)
-                    .actions(toNextMeter)));
+    meters.forEach(meter ->
+        metering.add(
+            rule(AppStage.METERS, 1, "the meter of an app")
+                .match(METER.is(meter))
+                .meter(meter)
+                .actions(toNextMeter)));
     metering.add(rule(AppStage.METERS, 1, "no further meter").match(METER.is(0)).drop());
     metering.add(rule(AppStage.METERS, 0, "a meter that does not exist").actions(toNextMeter));
     metering.add(
@@ -219,14 +218,12 @@ public record CompositionRules(
     }
     List<FlowRule.Builder> requests = new ArrayList<>();
     rules.stream()
-        .filter(
-            rule ->
-                asking.get(rule.table()).stream()
-                    .anyMatch(
-                        other ->
-                            other == rule
-                                || (rule.priority() > other.priority()
-                                    && rule.match().overlaps(other.match()))))
+        .filter(rule ->
+            asking.get(rule.table()).stream()
+                .anyMatch(other ->
+                    other == rule
+                        || (rule.priority() > other.priority()
+                            && rule.match().overlaps(other.match()))))
         .forEach(rule -> requests.add(requestFor(rule)));
     List<Action> lookups = new ArrayList<>(List.of(set(ASKED, 0)));
     for (int table : Collections2.filter(tables, asking::containsKey)) {
@@ -302,10 +299,9 @@ public record CompositionRules(
       return isVisited;
     }
     return rule.meter().stream()
-            .allMatch(
-                meter ->
-                    isAdded.test(
-                        new FlowKey(dpid, AppStage.METERS.number(), 1, Match.of(METER.is(meter)))))
+            .allMatch(meter ->
+                isAdded.test(
+                    new FlowKey(dpid, AppStage.METERS.number(), 1, Match.of(METER.is(meter)))))
         && (!Composition.asks(rule)
             || (isAdded.test(Composition.request(rule).key())
                 && isAdded.test(Composition.askKey(dpid))

@@ -47,11 +47,10 @@ public final class Conflicts {
 
   public List<Conflict> all() {
     return records.all().entrySet().stream()
-        .map(
-            each -> {
-              String[] apps = each.getKey().split("\n", 2);
-              return new Conflict(apps[0], apps[1], each.getValue().value());
-            })
+        .map(each -> {
+          String[] apps = each.getKey().split("\n", 2);
+          return new Conflict(apps[0], apps[1], each.getValue().value());
+        })
         .toList();
   }
 
@@ -74,19 +73,15 @@ public final class Conflicts {
     Map<String, List<FlowRule>> byOwner =
         rules.stream()
             .filter(rule -> Composition.forwards(rule) && !AppStage.yields(rule.table()))
-            .filter(
-                rule ->
-                    AppStage.isOwn(rule.table())
-                        || rule.priority() > TableLayout.FORWARDING_PRIORITY)
+            .filter(rule ->
+                AppStage.isOwn(rule.table()) || rule.priority() > TableLayout.FORWARDING_PRIORITY)
             .collect(Collectors.groupingBy(FlowRule::owner));
-    byOwner.forEach(
-        (winner, winning) ->
-            byOwner.forEach(
-                (loser, losing) -> {
-                  if (!winner.equals(loser) && !isKnown(winner, loser)) {
-                    compare(winning, losing);
-                  }
-                }));
+    byOwner.forEach((winner, winning) ->
+        byOwner.forEach((loser, losing) -> {
+          if (!winner.equals(loser) && !isKnown(winner, loser)) {
+            compare(winning, losing);
+          }
+        }));
   }
 
   private void compare(List<FlowRule> winning, List<FlowRule> losing) {
@@ -131,13 +126,12 @@ public final class Conflicts {
                   key,
                   NetworkCommand.PutState.ABSENT,
                   Optional.of(Ascii.truncate(message, 2000, " ...")))
-              .whenComplete(
-                  (isNew, error) -> {
-                    beingRecorded.remove(key);
-                    if (error == null && isNew) {
-                      LOG.warn("{}", message);
-                    }
-                  });
+              .whenComplete((isNew, error) -> {
+                beingRecorded.remove(key);
+                if (error == null && isNew) {
+                  LOG.warn("{}", message);
+                }
+              });
     }
   }
 

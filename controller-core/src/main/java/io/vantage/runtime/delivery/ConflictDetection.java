@@ -56,11 +56,10 @@ public final class ConflictDetection {
     arp.probedAddress()
         .filter(
             address -> !isChecking(arp.src(), arp.vlan(), address) && rateLimiter.tryAcquire(from))
-        .ifPresent(
-            address -> {
-              checks.add(new Check(arp.src(), arp.vlan(), address));
-              checks.add(new Check(MacAddress.BROADCAST, arp.vlan(), address));
-            });
+        .ifPresent(address -> {
+          checks.add(new Check(arp.src(), arp.vlan(), address));
+          checks.add(new Check(MacAddress.BROADCAST, arp.vlan(), address));
+        });
     arp.claimedAddress()
         .ifPresent(address -> checks.remove(new Check(arp.src(), arp.vlan(), address)));
   }

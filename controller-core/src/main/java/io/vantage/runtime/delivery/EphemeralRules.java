@@ -121,10 +121,9 @@ public final class EphemeralRules {
               DesiredRules.rulesOn(view, rule.dpid(), other -> other.table() == rule.table()))
           .filter(other -> apps.contains(other.owner()) && RuleOwnership.clash(rule, other))
           .findFirst()
-          .ifPresent(
-              other -> {
-                throw new CommandRejectedException(RuleOwnership.explainClash(rule, other));
-              });
+          .ifPresent(other -> {
+            throw new CommandRejectedException(RuleOwnership.explainClash(rule, other));
+          });
     }
   }
 
@@ -135,10 +134,9 @@ public final class EphemeralRules {
         && AppTables.of(view, stored.owner()).isPresent()
         && (isComplete
             ? sent.values().stream()
-                .anyMatch(
-                    mod ->
-                        Cookies.isOfAnApp(mod.rule().cookie())
-                            && RuleOwnership.clash(stored, mod.rule()))
+                .anyMatch(mod ->
+                    Cookies.isOfAnApp(mod.rule().cookie())
+                        && RuleOwnership.clash(stored, mod.rule()))
             : !Cookies.isOf(stored.owner(), cookie));
   }
 }

@@ -85,13 +85,12 @@ public final class LinkLoads {
    */
   public CompletableFuture<LinkMetrics> currentMetrics() {
     return READ.callAll(cluster, Rpc.EMPTY, TIMEOUT)
-        .thenApply(
-            answers ->
-                LinkMetrics.of(view)
-                    .withLoads(
-                        answers.values().stream()
-                            .flatMap(each -> each.all.stream())
-                            .collect(Collectors.toMap(Load::port, Load::receivedKbps, Math::max))));
+        .thenApply(answers ->
+            LinkMetrics.of(view)
+                .withLoads(
+                    answers.values().stream()
+                        .flatMap(each -> each.all.stream())
+                        .collect(Collectors.toMap(Load::port, Load::receivedKbps, Math::max))));
   }
 
   private CompletableFuture<Void> ask() {
@@ -146,28 +145,20 @@ public final class LinkLoads {
   private Loads localLoads() {
     samples
         .values()
-        .forEach(
-            recent ->
-                recent.removeIf(
-                    sample -> nanoTime.getAsLong() - sample.nanos() > TIMEOUT.toNanos()));
+        .forEach(recent ->
+            recent.removeIf(sample -> nanoTime.getAsLong() - sample.nanos() > TIMEOUT.toNanos()));
     samples.values().removeIf(Queue::isEmpty);
     List<Load> loads = new ArrayList<>();
-    samples.forEach(
-        (dpid, recent) -> {
-          PortSample last = Iterables.getLast(recent);
-          view.topology().linksTo(dpid).stream()
-              .map(Link::to)
-              .filter(port -> last.counters().containsKey(port.port()))
-              .forEach(
-                  port ->
-                      last.ratesSince(recent.element(), port.port())
-                          .ifPresent(
-                              rates ->
-                                  loads.add(
-                                      new Load(
-                                          port,
-                                          Math.round(rates.receivedBitsPerSecond() / 1000)))));
-        });
+    samples.forEach((dpid, recent) -> {
+      PortSample last = Iterables.getLast(recent);
+      view.topology().linksTo(dpid).stream()
+          .map(Link::to)
+          .filter(port -> last.counters().containsKey(port.port()))
+          .forEach(port ->
+              last.ratesSince(recent.element(), port.port())
+                  .ifPresent(rates ->
+                      loads.add(new Load(port, Math.round(rates.receivedBitsPerSecond() / 1000)))));
+    });
     return new Loads(loads);
   }
 }

@@ -223,12 +223,11 @@ public final class PacketRouter {
     Duration remaining =
         Duration.ofNanos(Math.max(1, waiting.deadlineNanos() - nanoTime.getAsLong()));
     request(leader, waiting.forwarded().withoutBuffer(), remaining)
-        .whenComplete(
-            (accepted, error) -> {
-              if (error == null ? !accepted : !mayHaveArrived(error)) {
-                enqueue(waiting);
-              }
-            });
+        .whenComplete((accepted, error) -> {
+          if (error == null ? !accepted : !mayHaveArrived(error)) {
+            enqueue(waiting);
+          }
+        });
   }
 
   private static boolean mayHaveArrived(Throwable error) {

@@ -108,10 +108,9 @@ public final class PortLists {
     private final FloodTree.State flooding = edges.floodTree().state();
     private final List<ConnectPoint> undecided = portsWhere(edges::isUndecided);
     private final Supplier<Map<Boolean, List<ConnectPoint>>> edgeByShared =
-        Suppliers.memoize(
-            () ->
-                portsWhere(port -> edges.isEdge(port) || edges.mayBeReused(port)).stream()
-                    .collect(Collectors.partitioningBy(edges::isShared)));
+        Suppliers.memoize(() ->
+            portsWhere(port -> edges.isEdge(port) || edges.mayBeReused(port)).stream()
+                .collect(Collectors.partitioningBy(edges::isShared)));
     private final Supplier<List<ConnectPoint>> flooded =
         Suppliers.memoize(() -> portsWhere(port -> edges.carriesFloods(port)));
 

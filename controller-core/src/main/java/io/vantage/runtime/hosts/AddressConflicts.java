@@ -103,17 +103,13 @@ final class AddressConflicts {
   }
 
   private void askOldPort(Move move, Host before) {
-    afterMoveTime(
-        () -> {
-          CompletableFuture<Set<InetAddress>> unanswered =
-              probes.unansweredAddresses(before, before.addresses());
-          afterMoveTime(
-              () ->
-                  conclude(
-                      move,
-                      before,
-                      !unanswered.getNow(before.addresses()).equals(before.addresses())));
-        });
+    afterMoveTime(() -> {
+      CompletableFuture<Set<InetAddress>> unanswered =
+          probes.unansweredAddresses(before, before.addresses());
+      afterMoveTime(() ->
+          conclude(
+              move, before, !unanswered.getNow(before.addresses()).equals(before.addresses())));
+    });
   }
 
   private void afterMoveTime(Runnable task) {
@@ -154,12 +150,11 @@ final class AddressConflicts {
   private void removeUnanswered(Host host) {
     probes
         .unansweredAddresses(host, host.addresses())
-        .thenAccept(
-            unanswered -> {
-              if (!unanswered.isEmpty() && !unanswered.equals(host.addresses())) {
-                network.submit(new RemoveAddresses(host, unanswered));
-              }
-            });
+        .thenAccept(unanswered -> {
+          if (!unanswered.isEmpty() && !unanswered.equals(host.addresses())) {
+            network.submit(new RemoveAddresses(host, unanswered));
+          }
+        });
   }
 
   /** Holds back the addresses of a report while its move is being checked. */
@@ -197,17 +192,12 @@ final class AddressConflicts {
     for (Host owner : owners.keySet()) {
       probes
           .releasedAddresses(owner, owners.get(owner))
-          .thenAccept(
-              released -> {
-                transfer(released, owner, claimant);
-                Sets.difference(owners.get(owner), released)
-                    .forEach(
-                        kept ->
-                            raise(
-                                InetAddresses.toAddrString(kept),
-                                claimant.location(),
-                                owner.location()));
-              });
+          .thenAccept(released -> {
+            transfer(released, owner, claimant);
+            Sets.difference(owners.get(owner), released)
+                .forEach(kept ->
+                    raise(InetAddresses.toAddrString(kept), claimant.location(), owner.location()));
+          });
     }
   }
 
@@ -215,10 +205,9 @@ final class AddressConflicts {
     Topology topology = network.view().topology();
     return topology.hostsWith(address).stream()
         .filter(other -> other.vlan() == host.vlan() && !other.mac().equals(host.mac()))
-        .filter(
-            other ->
-                topology.areJoined(other.location().dpid(), host.location().dpid())
-                    || !topology.isInService(other.location()));
+        .filter(other ->
+            topology.areJoined(other.location().dpid(), host.location().dpid())
+                || !topology.isInService(other.location()));
   }
 
   private void transfer(Set<InetAddress> addresses, Host from, Host to) {
@@ -235,17 +224,15 @@ final class AddressConflicts {
     for (InetAddress address : host.addresses()) {
       rivals(host, address)
           .findFirst()
-          .filter(
-              any ->
-                  PortAlarm.at(
-                          PortAlarm.Kind.ADDRESS_CONFLICT,
-                          host.location(),
-                          network.view(),
-                          clock.millis())
-                      .isPresent())
-          .ifPresent(
-              rival ->
-                  raise(InetAddresses.toAddrString(address), host.location(), rival.location()));
+          .filter(any ->
+              PortAlarm.at(
+                      PortAlarm.Kind.ADDRESS_CONFLICT,
+                      host.location(),
+                      network.view(),
+                      clock.millis())
+                  .isPresent())
+          .ifPresent(rival ->
+              raise(InetAddresses.toAddrString(address), host.location(), rival.location()));
     }
   }
 

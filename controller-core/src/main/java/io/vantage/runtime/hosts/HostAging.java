@@ -135,9 +135,8 @@ public final class HostAging {
         topology
             .host(key)
             .flatMap(host -> host.addresses().stream().findAny())
-            .ifPresent(
-                address ->
-                    probes.confirm(new Host(key.mac(), key.vlan(), Set.of(), port, 0), address));
+            .ifPresent(address ->
+                probes.confirm(new Host(key.mac(), key.vlan(), Set.of(), port, 0), address));
       }
     }
   }
@@ -186,14 +185,13 @@ public final class HostAging {
                 .limit(MAX_PROBES_PER_TICK)
                 .toList(),
             host -> before.getOrDefault(host, -1) + 1);
-    secondsDisplaced.forEach(
-        (host, seconds) -> {
-          if (seconds > SILENT_ROUNDS) {
-            network.submit(new RemoveHost(host));
-          } else if (seconds > 0) {
-            host.addresses().forEach(address -> probes.confirm(host, address));
-          }
-        });
+    secondsDisplaced.forEach((host, seconds) -> {
+      if (seconds > SILENT_ROUNDS) {
+        network.submit(new RemoveHost(host));
+      } else if (seconds > 0) {
+        host.addresses().forEach(address -> probes.confirm(host, address));
+      }
+    });
   }
 
   private boolean beginRound() {
@@ -266,24 +264,20 @@ public final class HostAging {
         List.of(Field.ETH_SRC.is(host.mac()), Field.IN_PORT.is(host.location().port()));
     switches
         .active(dpid)
-        .ifPresent(
-            sw ->
-                counters
-                    .computeIfAbsent(
-                        dpid,
-                        first -> sw.channel.flowStatistics().exceptionally(unknown -> List.of()))
-                    .thenAccept(
-                        rules -> {
-                          long packets =
-                              rules.stream()
-                                  .filter(
-                                      each -> each.rule().match().fields().containsAll(fromHost))
-                                  .mapToLong(FlowCounters::packets)
-                                  .sum();
-                          if (packets == 0
-                              || Objects.equals(packetsSent.put(Key.of(host), packets), packets)) {
-                            network.submit(new RemoveHost(host));
-                          }
-                        }));
+        .ifPresent(sw ->
+            counters
+                .computeIfAbsent(
+                    dpid, first -> sw.channel.flowStatistics().exceptionally(unknown -> List.of()))
+                .thenAccept(rules -> {
+                  long packets =
+                      rules.stream()
+                          .filter(each -> each.rule().match().fields().containsAll(fromHost))
+                          .mapToLong(FlowCounters::packets)
+                          .sum();
+                  if (packets == 0
+                      || Objects.equals(packetsSent.put(Key.of(host), packets), packets)) {
+                    network.submit(new RemoveHost(host));
+                  }
+                }));
   }
 }

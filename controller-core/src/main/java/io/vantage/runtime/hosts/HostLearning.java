@@ -92,10 +92,9 @@ public final class HostLearning {
     // A reply that only returns a host must not cause the next probe, or duplicates would take
     // turns for ever.
     known
-        .filter(
-            host ->
-                !host.location().equals(reported.location())
-                    && network.view().topology().isInService(host.location()))
+        .filter(host ->
+            !host.location().equals(reported.location())
+                && network.view().topology().isInService(host.location()))
         .filter(host -> !(isProbeReply && host.addresses().containsAll(reported.addresses())))
         .ifPresent(host -> conflicts.checkMove(host, reported));
     Host believed = conflicts.withoutDoubtfulAddresses(reported);
@@ -131,10 +130,9 @@ public final class HostLearning {
     Topology topology = network.view().topology();
     return topology
         .entryOf(reported)
-        .filter(
-            known ->
-                topology.areJoined(known.location().dpid(), reported.location().dpid())
-                    || !topology.isInService(known.location()));
+        .filter(known ->
+            topology.areJoined(known.location().dpid(), reported.location().dpid())
+                || !topology.isInService(known.location()));
   }
 
   /**
@@ -176,16 +174,15 @@ public final class HostLearning {
         .ifPresent(before -> update.thenRun(() -> network.submit(new RemoveHost(before))));
     update
         .thenCompose(receipt -> network.await(receipt, VIEW_TIMEOUT))
-        .whenComplete(
-            (done, error) -> {
-              if (update.isCompletedExceptionally()) {
-                // Wait before the next attempt, so that a host at an invalid location cannot flood
-                // the log.
-                timer.schedule(() -> finish(reported), RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
-              } else {
-                finish(reported);
-              }
-            });
+        .whenComplete((done, error) -> {
+          if (update.isCompletedExceptionally()) {
+            // Wait before the next attempt, so that a host at an invalid location cannot flood
+            // the log.
+            timer.schedule(() -> finish(reported), RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+          } else {
+            finish(reported);
+          }
+        });
 
     known
         .filter(before -> !network.view().topology().isInService(before.location()))
@@ -208,10 +205,9 @@ public final class HostLearning {
   /** A host that returns to its displaced entry still has its own addresses there. */
   private boolean isDisplaced(Host reported) {
     return network.view().topology().displacedHosts().stream()
-        .anyMatch(
-            host ->
-                HostKey.of(host).equals(HostKey.of(reported))
-                    && host.location().equals(reported.location()));
+        .anyMatch(host ->
+            HostKey.of(host).equals(HostKey.of(reported))
+                && host.location().equals(reported.location()));
   }
 
   /** Ends a command, successful or not, and continues with the reports that arrived meanwhile. */

@@ -189,18 +189,17 @@ public final class HostProbes {
    */
   CompletableFuture<Set<InetAddress>> releasedAddresses(Host host, Set<InetAddress> addresses) {
     return unansweredAddresses(host, addresses)
-        .thenCompose(
-            gone -> {
-              if (gone.containsAll(addresses) && !switches.lacksLeader(host.location().dpid())) {
-                return CompletableFuture.completedFuture(gone);
-              }
-              CompletableFuture<Set<InetAddress>> later = new CompletableFuture<>();
-              timer.schedule(
-                  () -> unansweredAddresses(host, addresses).thenAccept(later::complete),
-                  TAKEOVER_DELAY.toNanos(),
-                  TimeUnit.NANOSECONDS);
-              return later;
-            });
+        .thenCompose(gone -> {
+          if (gone.containsAll(addresses) && !switches.lacksLeader(host.location().dpid())) {
+            return CompletableFuture.completedFuture(gone);
+          }
+          CompletableFuture<Set<InetAddress>> later = new CompletableFuture<>();
+          timer.schedule(
+              () -> unansweredAddresses(host, addresses).thenAccept(later::complete),
+              TAKEOVER_DELAY.toNanos(),
+              TimeUnit.NANOSECONDS);
+          return later;
+        });
   }
 
   /** Sends a probe. Concurrent callers for the same host and address share one probe. */
@@ -302,10 +301,8 @@ public final class HostProbes {
     Optional<ConnectPoint> location =
         edges
             .hostPort(at)
-            .or(
-                () ->
-                    Optional.of(at)
-                        .filter(port -> edges.isNewPortOf(frame.src(), frame.vlan(), port)));
+            .or(() ->
+                Optional.of(at).filter(port -> edges.isNewPortOf(frame.src(), frame.vlan(), port)));
     if (address.isPresent() && location.isPresent()) {
       Host host = new Host(frame.src(), frame.vlan(), Set.of(address.get()), location.get(), 0);
       if (replyFilter.accepts(packet, host, pending.containsKey(host))) {

@@ -41,9 +41,8 @@ public record ProbeReplyFilter(NetworkView view, PacketRouter router) {
         topology
             .entryOf(claim)
             .filter(host -> topology.areJoined(host.location().dpid(), reply.dpid()))
-            .filter(
-                host ->
-                    !host.location().equals(claim.location()) && topology.isUp(host.location()));
+            .filter(host ->
+                !host.location().equals(claim.location()) && topology.isUp(host.location()));
     boolean hasRival =
         topology.hostsWith(address).stream()
             .anyMatch(other -> other.vlan() == claim.vlan() && !other.mac().equals(claim.mac()));
@@ -68,10 +67,9 @@ public record ProbeReplyFilter(NetworkView view, PacketRouter router) {
         .map(FlowEntry::rule)
         .filter(rule -> rule.table() <= Stage.FORWARDING.ordinal() || AppStage.isOwn(rule.table()))
         .filter(rule -> decided.add(List.of(rule.owner(), rule.table())))
-        .anyMatch(
-            rule ->
-                rule.drops()
-                    && (rule.match().get(Field.IN_PORT).isPresent()
-                        || rule.match().get(Field.ETH_SRC).isPresent()));
+        .anyMatch(rule ->
+            rule.drops()
+                && (rule.match().get(Field.IN_PORT).isPresent()
+                    || rule.match().get(Field.ETH_SRC).isPresent()));
   }
 }

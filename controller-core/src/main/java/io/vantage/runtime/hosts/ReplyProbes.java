@@ -154,14 +154,13 @@ public final class ReplyProbes {
             .thenRun(() -> repeat(() -> sw.packetOut(request.frame(), toHost), ATTEMPTS, reply));
     return reply
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete(
-            (result, error) -> {
-              pending.remove(capture.key(), reply);
-              sw.removeEphemeral(capture);
-              if (request.tcpPort > 0) {
-                sw.packetOut(request.segment(1, TcpSegment.RST), toHost);
-              }
-            });
+        .whenComplete((result, error) -> {
+          pending.remove(capture.key(), reply);
+          sw.removeEphemeral(capture);
+          if (request.tcpPort > 0) {
+            sw.packetOut(request.segment(1, TcpSegment.RST), toHost);
+          }
+        });
   }
 
   private static void repeat(

@@ -73,14 +73,13 @@ public final class ReusedPorts {
       if (edges.mayBeReused(link.from())) {
         EthernetFrame.parse(packet.data())
             .filter(frame -> !Frames.isOwn(frame.src()) && !isOfPort(frame.src(), link, topology))
-            .ifPresent(
-                frame -> {
-                  if (link.from().port() == packet.inPort()) {
-                    heard(frame, link, topology, from);
-                  } else if (frame.dst().isMulticast()) {
-                    frame.requestedAddress().ifPresent(address -> ask(link, address, frame, from));
-                  }
-                });
+            .ifPresent(frame -> {
+              if (link.from().port() == packet.inPort()) {
+                heard(frame, link, topology, from);
+              } else if (frame.dst().isMulticast()) {
+                frame.requestedAddress().ifPresent(address -> ask(link, address, frame, from));
+              }
+            });
       }
     }
   }

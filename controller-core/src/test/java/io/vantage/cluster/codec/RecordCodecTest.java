@@ -140,26 +140,25 @@ class RecordCodecTest {
     List<Point> many =
         IntStream.range(0, 200_000).mapToObj(i -> new Point(i, Long.MIN_VALUE)).toList();
 
-    assertThatThrownBy(
-            () ->
-                CODEC.encode(
-                    new Box<>(
-                        new Everything(
-                            0,
-                            0,
-                            false,
-                            "",
-                            new byte[0],
-                            InetAddress.getLoopbackAddress(),
-                            Colour.RED,
-                            new Point(0, 0),
-                            new Empty(),
-                            many,
-                            List.of(),
-                            Set.of(),
-                            Optional.empty(),
-                            OptionalInt.empty(),
-                            Map.of()))))
+    assertThatThrownBy(() ->
+            CODEC.encode(
+                new Box<>(
+                    new Everything(
+                        0,
+                        0,
+                        false,
+                        "",
+                        new byte[0],
+                        InetAddress.getLoopbackAddress(),
+                        Colour.RED,
+                        new Point(0, 0),
+                        new Empty(),
+                        many,
+                        List.of(),
+                        Set.of(),
+                        Optional.empty(),
+                        OptionalInt.empty(),
+                        Map.of()))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("Box");
   }

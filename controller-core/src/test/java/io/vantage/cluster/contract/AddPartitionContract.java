@@ -92,9 +92,8 @@ public abstract class AddPartitionContract extends Contract {
     cluster.stop(id(3));
     cluster.at(1).addPartition(P2).join();
     commit(1, "acknowledged");
-    network.filter(
-        (from, to, subject, answer, payload) ->
-            !subject.contains("p2") || !(from.equals(id(1)) || to.equals(id(1))));
+    network.filter((from, to, subject, answer, payload) ->
+        !subject.contains("p2") || !(from.equals(id(1)) || to.equals(id(1))));
     wipe(2);
     configured = setting;
 

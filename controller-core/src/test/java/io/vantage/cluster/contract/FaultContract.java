@@ -134,11 +134,9 @@ public abstract class FaultContract extends Contract {
         network.isolate(leader, cluster.ids());
         Awaitility.await("new leader")
             .atMost(SOON)
-            .until(
-                () ->
-                    cluster.ids().stream()
-                        .anyMatch(
-                            id -> !id.equals(leader) && cluster.log(id, P1).isUpToDateLeader()));
+            .until(() ->
+                cluster.ids().stream()
+                    .anyMatch(id -> !id.equals(leader) && cluster.log(id, P1).isUpToDateLeader()));
         awaitProgress(200);
         network.heal();
       }

@@ -67,20 +67,19 @@ public abstract class LifecycleContract extends Contract {
       Queue<CompletableFuture<?>> futures = new ConcurrentLinkedQueue<>();
       AtomicBoolean closed = new AtomicBoolean();
       Thread caller =
-          new Thread(
-              () -> {
-                for (int after = 0; after < 100; after += closed.get() ? 1 : 0) {
-                  List<CompletableFuture<?>> both =
-                      List.of(
-                          log.propose(RecordingMachine.update("w")),
-                          log.awaitApplied(1_000_000, Duration.ofMinutes(5)));
-                  // While it closes, millions may fail at once: too many to keep.
-                  both.stream()
-                      .filter(future -> closed.get() || !future.isCompletedExceptionally())
-                      .forEach(futures::add);
-                  Thread.onSpinWait();
-                }
-              });
+          new Thread(() -> {
+            for (int after = 0; after < 100; after += closed.get() ? 1 : 0) {
+              List<CompletableFuture<?>> both =
+                  List.of(
+                      log.propose(RecordingMachine.update("w")),
+                      log.awaitApplied(1_000_000, Duration.ofMinutes(5)));
+              // While it closes, millions may fail at once: too many to keep.
+              both.stream()
+                  .filter(future -> closed.get() || !future.isCompletedExceptionally())
+                  .forEach(futures::add);
+              Thread.onSpinWait();
+            }
+          });
       caller.start();
       Awaitility.await().until(() -> futures.size() > 1000);
       cluster.stop(away);

@@ -78,23 +78,22 @@ public final class Load {
     long begin = System.nanoTime();
     log.get()
         .propose(updates.apply(number))
-        .whenComplete(
-            (committed, error) -> {
-              completed.incrementAndGet();
-              if (error != null) {
-                failed.add(id + ": " + error);
-              } else if (remember) {
-                acknowledged.add(id);
-              }
-              if (remember) {
-                nanos.add(System.nanoTime() - begin);
-              }
-              if (stopped || (error != null && failed.size() > 1000)) {
-                inFlight.decrementAndGet();
-              } else {
-                again.execute(this::propose);
-              }
-            });
+        .whenComplete((committed, error) -> {
+          completed.incrementAndGet();
+          if (error != null) {
+            failed.add(id + ": " + error);
+          } else if (remember) {
+            acknowledged.add(id);
+          }
+          if (remember) {
+            nanos.add(System.nanoTime() - begin);
+          }
+          if (stopped || (error != null && failed.size() > 1000)) {
+            inFlight.decrementAndGet();
+          } else {
+            again.execute(this::propose);
+          }
+        });
   }
 
   /** Proposes nothing more. */

@@ -282,10 +282,9 @@ public abstract class MemberChangeContract extends Contract {
 
   protected void change(int at, MemberChange change) {
     cluster.at(at).changeMembers(change).join();
-    await(
-        () ->
-            cluster.at(at).membership().isInProgressOrDone(change)
-                && !cluster.at(at).membership().isChanging());
+    await(() ->
+        cluster.at(at).membership().isInProgressOrDone(change)
+            && !cluster.at(at).membership().isChanging());
   }
 
   protected void commit(int at, String update) {

@@ -93,12 +93,11 @@ public abstract class ProposalContract extends Contract {
         assertThat(cluster.machine(reader, P1).applied()).contains(id);
         assertThat(cluster.log(reader, P1).appliedIndex()).isGreaterThanOrEqualTo(index);
       }
-      assertThatThrownBy(
-              () ->
-                  cluster
-                      .log(TestCluster.id(1), P1)
-                      .awaitApplied(1_000_000, Duration.ofMillis(50))
-                      .join())
+      assertThatThrownBy(() ->
+              cluster
+                  .log(TestCluster.id(1), P1)
+                  .awaitApplied(1_000_000, Duration.ofMillis(50))
+                  .join())
           .hasCauseInstanceOf(TimeoutException.class);
     }
   }
@@ -108,12 +107,8 @@ public abstract class ProposalContract extends Contract {
     try (TestCluster cluster = cluster(s -> s).start()) {
       ReplicaId follower = cluster.follower(P1);
       int limit = ClusterSettings.Limits.defaults().updateBytes() - Batch.UPDATE_OVERHEAD;
-      assertThatThrownBy(
-              () ->
-                  cluster
-                      .log(follower, P1)
-                      .propose(RecordingMachine.update("big", limit + 1))
-                      .join())
+      assertThatThrownBy(() ->
+              cluster.log(follower, P1).propose(RecordingMachine.update("big", limit + 1)).join())
           .hasCauseInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("limit of " + limit);
       for (int i = 0; i < 40; i++) {
@@ -143,10 +138,9 @@ public abstract class ProposalContract extends Contract {
   @Test
   void shouldRefuseWhenTheQueueIsFullAndTimeOutWithoutALeader() {
     try (TestCluster cluster =
-        cluster(
-                s ->
-                    s.withLimits(new Limits(100, 64 << 10, 256 << 10, 4 << 20))
-                        .withTiming(s.timing().withProposal(Duration.ofSeconds(3))))
+        cluster(s ->
+                s.withLimits(new Limits(100, 64 << 10, 256 << 10, 4 << 20))
+                    .withTiming(s.timing().withProposal(Duration.ofSeconds(3))))
             .start()) {
       ReplicaId alone = cluster.leader(P1);
       network.isolate(alone, cluster.ids());
@@ -168,12 +162,11 @@ public abstract class ProposalContract extends Contract {
       Awaitility.await()
           .atMost(SOON)
           .ignoreExceptions()
-          .untilAsserted(
-              () ->
-                  cluster
-                      .log(alone, P1)
-                      .propose(RecordingMachine.update("after" + tries.incrementAndGet()))
-                      .join());
+          .untilAsserted(() ->
+              cluster
+                  .log(alone, P1)
+                  .propose(RecordingMachine.update("after" + tries.incrementAndGet()))
+                  .join());
       assertThat(cluster.agreed(P1)).doesNotContain("over").doesNotHaveDuplicates();
     }
   }

@@ -85,11 +85,10 @@ public abstract class RejoinContract extends Contract {
     Awaitility.await()
         .atMost(Duration.ofSeconds(10))
         .during(Duration.ofSeconds(2))
-        .until(
-            () ->
-                cluster.ids().stream()
-                    .filter(id -> !id.equals(leader))
-                    .noneMatch(id -> cluster.log(id, P1).isUpToDateLeader()));
+        .until(() ->
+            cluster.ids().stream()
+                .filter(id -> !id.equals(leader))
+                .noneMatch(id -> cluster.log(id, P1).isUpToDateLeader()));
     cluster.launch(leader);
     assertThat(cluster.agreed(P1)).containsExactly("before", "kept");
   }

@@ -135,15 +135,13 @@ public abstract class TestCluster implements AutoCloseable {
   private void record(Leadership leadership) {
     leadership
         .leader()
-        .ifPresent(
-            leader -> {
-              ReplicaId other =
-                  leaders.putIfAbsent(
-                      new Office(leadership.partition(), leadership.term()), leader);
-              if (other != null && !other.equals(leader)) {
-                rivals.add(leadership + " but also " + other);
-              }
-            });
+        .ifPresent(leader -> {
+          ReplicaId other =
+              leaders.putIfAbsent(new Office(leadership.partition(), leadership.term()), leader);
+          if (other != null && !other.equals(leader)) {
+            rivals.add(leadership + " but also " + other);
+          }
+        });
   }
 
   public void stop(ReplicaId replica) {
@@ -206,15 +204,14 @@ public abstract class TestCluster implements AutoCloseable {
     Awaitility.await("equal state of " + partition)
         .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(20))
-        .untilAsserted(
-            () -> {
-              List<String> first = machine(running.keySet().iterator().next(), partition).applied();
-              for (ReplicaId id : running.keySet()) {
-                assertThat(machine(id, partition).applied())
-                    .as("at %s, applied up to %d", id, log(id, partition).appliedIndex())
-                    .isEqualTo(first);
-              }
-            });
+        .untilAsserted(() -> {
+          List<String> first = machine(running.keySet().iterator().next(), partition).applied();
+          for (ReplicaId id : running.keySet()) {
+            assertThat(machine(id, partition).applied())
+                .as("at %s, applied up to %d", id, log(id, partition).appliedIndex())
+                .isEqualTo(first);
+          }
+        });
     return machine(running.keySet().iterator().next(), partition).applied();
   }
 

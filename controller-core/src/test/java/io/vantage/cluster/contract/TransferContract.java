@@ -100,11 +100,10 @@ public abstract class TransferContract extends Contract {
       Load load = new Load("a", () -> cluster.log(leader, P1), 0, true).start(8);
       Awaitility.await()
           .atMost(SOON)
-          .until(
-              () ->
-                  load.completed() > 200
-                      && others.stream()
-                          .allMatch(id -> cluster.log(id, P1).leadership().isLedBy(leader)));
+          .until(() ->
+              load.completed() > 200
+                  && others.stream()
+                      .allMatch(id -> cluster.log(id, P1).leadership().isLedBy(leader)));
 
       others
           .subList(0, successors)
@@ -228,13 +227,12 @@ public abstract class TransferContract extends Contract {
       var settled = new ConcurrentLinkedQueue<Long>();
       cluster
           .log(target, P1)
-          .onLeadership(
-              leadership -> {
-                seen.add(leadership);
-                if (cluster.log(target, P1).isUpToDateLeader()) {
-                  settled.add(leadership.term());
-                }
-              });
+          .onLeadership(leadership -> {
+            seen.add(leadership);
+            if (cluster.log(target, P1).isUpToDateLeader()) {
+              settled.add(leadership.term());
+            }
+          });
       cluster.move(P1, target);
       Awaitility.await().atMost(SOON).until(() -> !settled.isEmpty());
       assertThat(seen).extracting(Leadership::term).isSorted();

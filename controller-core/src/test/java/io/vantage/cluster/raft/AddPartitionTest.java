@@ -29,9 +29,8 @@ class AddPartitionTest extends AddPartitionContract {
     await(() -> cluster.ids().stream().allMatch(id -> cluster.at(id).partitions().containsKey(P2)));
     assertRefused(cluster.at(1).changeMembers(change), "partition p2 is being added");
 
-    network.filter(
-        (from, to, subject, answer, payload) ->
-            !subject.endsWith("p2-append") || !to.equals(id(4)));
+    network.filter((from, to, subject, answer, payload) ->
+        !subject.endsWith("p2-append") || !to.equals(id(4)));
     added.join();
     cluster.at(1).changeMembers(change).join();
     assertRefused(

@@ -53,17 +53,16 @@ class BacklogTest {
 
   /** Replicas that are launched from now on apply no update of P1 before. */
   private static void applyNothingUntil(CountDownLatch free, LocalCluster cluster) {
-    cluster.services(
-        (id, onStop) ->
-            new ReplicatedService(new RecordingMachine(), onStop) {
-              @Override
-              public Batch.Response apply(long index, long term, Batch batch) {
-                if (id.equals(P1)) {
-                  assertThat(Uninterruptibles.awaitUninterruptibly(free, SOON)).isTrue();
-                }
-                return super.apply(index, term, batch);
-              }
-            });
+    cluster.services((id, onStop) ->
+        new ReplicatedService(new RecordingMachine(), onStop) {
+          @Override
+          public Batch.Response apply(long index, long term, Batch batch) {
+            if (id.equals(P1)) {
+              assertThat(Uninterruptibles.awaitUninterruptibly(free, SOON)).isTrue();
+            }
+            return super.apply(index, term, batch);
+          }
+        });
   }
 
   @Test
@@ -77,13 +76,12 @@ class BacklogTest {
       RaftReplica replica = relaunchStuck(cluster, late, free);
       Awaitility.await().atMost(SOON).until(() -> replica.getCommitIndex() > 0);
 
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (from.equals(late) && !answer && subject.equals("raft/p1-poll")) {
-              polls.increment();
-            }
-            return true;
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        if (from.equals(late) && !answer && subject.equals("raft/p1-poll")) {
+          polls.increment();
+        }
+        return true;
+      });
       network.isolate(late, cluster.ids());
       Awaitility.await().atMost(SOON).until(() -> polls.sum() >= 4);
       free.countDown();
@@ -163,11 +161,10 @@ class BacklogTest {
 
       Awaitility.await()
           .atMost(SOON)
-          .until(
-              () ->
-                  cluster.ids().stream()
-                      .map(id -> cluster.at(id).engine(P1).replica)
-                      .allMatch(replica -> replica.getCommitIndex() > 0));
+          .until(() ->
+              cluster.ids().stream()
+                  .map(id -> cluster.at(id).engine(P1).replica)
+                  .allMatch(replica -> replica.getCommitIndex() > 0));
       Awaitility.await()
           .during(Duration.ofMillis(500))
           .until(() -> starts.stream().noneMatch(CompletableFuture::isDone));

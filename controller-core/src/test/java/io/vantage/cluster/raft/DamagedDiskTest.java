@@ -115,11 +115,10 @@ class DamagedDiskTest {
             .start();
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              cluster.log(id(1), P1).propose(RecordingMachine.update("first", 30_000)).join();
-              return !Files.exists(log(1));
-            });
+        .until(() -> {
+          cluster.log(id(1), P1).propose(RecordingMachine.update("first", 30_000)).join();
+          return !Files.exists(log(1));
+        });
     stopAll();
     Path snapshot;
     try (Stream<Path> files = Files.list(log(1).getParent())) {

@@ -113,22 +113,21 @@ class FarProposalTest {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId follower = cluster.follower(P1);
       cluster.ids().forEach(id -> network.delay(leader, id, Duration.ofMillis(20)));
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (!subject.equals("raft/p1-append") || !(answer ? from : to).equals(follower)) {
-              return true;
-            }
-            if (answer) {
-              answered.incrementAndGet();
-              return true;
-            }
-            AppendRequest request = WIRE.decode(payload);
-            int inFlight = sent.incrementAndGet() - answered.get();
-            if (!request.entries().isEmpty()) {
-              mostInFlight.accumulateAndGet(inFlight, Math::max);
-            }
-            return true;
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        if (!subject.equals("raft/p1-append") || !(answer ? from : to).equals(follower)) {
+          return true;
+        }
+        if (answer) {
+          answered.incrementAndGet();
+          return true;
+        }
+        AppendRequest request = WIRE.decode(payload);
+        int inFlight = sent.incrementAndGet() - answered.get();
+        if (!request.entries().isEmpty()) {
+          mostInFlight.accumulateAndGet(inFlight, Math::max);
+        }
+        return true;
+      });
       PartitionLog log = cluster.log(leader, P1);
       Uninterruptibles.sleepUninterruptibly(TO_NOTICE_THE_DISTANCE);
       for (int i = 0; i < 400; i++) {
@@ -148,9 +147,8 @@ class FarProposalTest {
         cluster(ClusterSettings.Timing.of(1_000, 100).withProposal(Duration.ofMinutes(5)))
             .start()) {
       PartitionLog log = far(cluster);
-      network.filter(
-          (from, to, subject, answer, payload) ->
-              !subject.equals("raft/p1-batch") || random.nextInt(10) > 0);
+      network.filter((from, to, subject, answer, payload) ->
+          !subject.equals("raft/p1-batch") || random.nextInt(10) > 0);
       List<String> ids = IntStream.range(0, 500).mapToObj(i -> "u" + i).toList();
       List<CompletableFuture<Committed>> answers = new ArrayList<>();
       for (String id : ids) {
@@ -194,13 +192,12 @@ class FarProposalTest {
       ReplicaId follower = cluster.follower(P1);
       PartitionLog log = cluster.log(follower, P1);
       propose(log, "first").join();
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (!answer && subject.equals("raft/p1-batch")) {
-              asked.incrementAndGet();
-            }
-            return true;
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        if (!answer && subject.equals("raft/p1-batch")) {
+          asked.incrementAndGet();
+        }
+        return true;
+      });
       network.delay(follower, leader, Duration.ofMillis(1200));
 
       assertThat(propose(log, "second")).succeedsWithin(Duration.ofSeconds(3));
@@ -220,33 +217,30 @@ class FarProposalTest {
         CompletableFuture<Void> done = new CompletableFuture<>();
         all.add(done);
         Thread worker =
-            new Thread(
-                () -> {
-                  try {
-                    proposed.put(number, someBursts(log, number));
-                    done.complete(null);
-                  } catch (RuntimeException e) {
-                    done.completeExceptionally(e);
-                  }
-                });
+            new Thread(() -> {
+              try {
+                proposed.put(number, someBursts(log, number));
+                done.complete(null);
+              } catch (RuntimeException e) {
+                done.completeExceptionally(e);
+              }
+            });
         worker.setDaemon(true);
         worker.start();
       }
       all.forEach(CompletableFuture::join);
       List<String> applied = cluster.agreed(P1);
-      proposed.forEach(
-          (number, own) ->
-              assertThat(applied.stream().filter(id -> id.startsWith(number + "-")))
-                  .containsExactlyElementsOf(own));
+      proposed.forEach((number, own) ->
+          assertThat(applied.stream().filter(id -> id.startsWith(number + "-")))
+              .containsExactlyElementsOf(own));
     }
   }
 
   @Test
   void shouldNotOvertakeAnUpdateThatNobodyWaitsForButThatMayStillHappen() {
     AtomicBoolean lost = new AtomicBoolean();
-    network.filter(
-        (from, to, subject, answer, payload) ->
-            answer || !subject.equals("raft/p1-batch") || !lost.get());
+    network.filter((from, to, subject, answer, payload) ->
+        answer || !subject.equals("raft/p1-batch") || !lost.get());
     ClusterSettings.Timing timing = ClusterSettings.Timing.of(1_000, 100);
     try (LocalCluster cluster = cluster(timing.withProposal(Duration.ofMillis(2500))).start()) {
       PartitionLog log = far(cluster);

@@ -69,17 +69,16 @@ class FaultTest extends FaultContract {
       if (behindSnapshot) {
         others.forEach(id -> takeSnapshot(cluster.at(id).engine(P1)));
       }
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (answer && from.equals(old) && subject.equals("raft/p1-append")) {
-              AppendResponse response = WIRE.decode(payload);
-              refused.addAndGet(response.succeeded() ? 0 : 1);
-            }
-            if (!answer && subject.equals("raft/p1-install")) {
-              installed.incrementAndGet();
-            }
-            return true;
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        if (answer && from.equals(old) && subject.equals("raft/p1-append")) {
+          AppendResponse response = WIRE.decode(payload);
+          refused.addAndGet(response.succeeded() ? 0 : 1);
+        }
+        if (!answer && subject.equals("raft/p1-install")) {
+          installed.incrementAndGet();
+        }
+        return true;
+      });
       // Until the leader has no configuration under way, which would let the search begin before.
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
       network.heal();
@@ -98,11 +97,10 @@ class FaultTest extends FaultContract {
         });
     Awaitility.await()
         .atMost(SOON)
-        .until(
-            () -> {
-              partition.propose(RecordingMachine.update("next")).join();
-              return partition.replica.compactor.snapshots.sum() > 0;
-            });
+        .until(() -> {
+          partition.propose(RecordingMachine.update("next")).join();
+          return partition.replica.compactor.snapshots.sum() > 0;
+        });
   }
 
   /** Where logs differ, the leader goes back too far, and its own may begin behind that. */
@@ -135,9 +133,8 @@ class FaultTest extends FaultContract {
       cluster.stop(old);
       // The third one gets no large entry, and the old leader one append of them.
       AtomicInteger large = new AtomicInteger();
-      network.filter(
-          (from, to, subject, answer, payload) ->
-              payload.length < 20_000 || (to.equals(old) && large.incrementAndGet() == 1));
+      network.filter((from, to, subject, answer, payload) ->
+          payload.length < 20_000 || (to.equals(old) && large.incrementAndGet() == 1));
       network.heal();
       awaitLeader(cluster, leader);
       cluster.stop(leader);
@@ -226,9 +223,8 @@ class FaultTest extends FaultContract {
       ReplicaId other = cluster.follower(P1);
       RaftReplica replica = cluster.at(leader).engine(P1).replica;
       long term = replica.getTerm();
-      network.filter(
-          (from, to, subject, answer, payload) ->
-              !subject.equals("raft/p1-vote") || !(from.equals(other) || to.equals(other)));
+      network.filter((from, to, subject, answer, payload) ->
+          !subject.equals("raft/p1-vote") || !(from.equals(other) || to.equals(other)));
       cluster.at(other).messaging.processEnded(leader);
       Awaitility.await().atMost(SOON).until(() -> replica.getTerm() > term);
       cluster.stand(P1, leader, leader);

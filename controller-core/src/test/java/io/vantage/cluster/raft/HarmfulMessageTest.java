@@ -108,13 +108,8 @@ class HarmfulMessageTest {
   private static void refused(
       LocalCluster cluster, ReplicaId to, String kind, Object message, String why) {
     byte[] bytes = new EngineMessages().encode(message);
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .at(to)
-                    .messaging
-                    .receive(TestCluster.id(1), "raft/p1-" + kind, bytes)
-                    .join())
+    assertThatThrownBy(() ->
+            cluster.at(to).messaging.receive(TestCluster.id(1), "raft/p1-" + kind, bytes).join())
         .hasMessageContaining(why);
   }
 }

@@ -95,11 +95,10 @@ class HeartbeatsTest {
   void shouldNeedAnAppendItsResponseAndANoticeForEachCopyOfAWrite(int replicas) {
     try (LocalCluster cluster = settled(replicas, 1)) {
       Multiset<String> messages =
-          messagesDuring(
-              () -> {
-                write(cluster);
-                pause(Duration.ofSeconds(2));
-              });
+          messagesDuring(() -> {
+            write(cluster);
+            pause(Duration.ofSeconds(2));
+          });
 
       assertThat(messages.elementSet()).containsOnly("heartbeat", "raft/p1-append");
       assertThat(messages.count("raft/p1-append")).isEqualTo(3 * (replicas - 1));
@@ -128,10 +127,8 @@ class HeartbeatsTest {
     try (LocalCluster cluster = settled(3, 1)) {
       ReplicaId follower = cluster.follower(P1);
       AtomicInteger appends = new AtomicInteger();
-      network.filter(
-          (from, to, subject, isResponse, payload) ->
-              !(to.equals(follower) && subject.endsWith("-append"))
-                  || appends.incrementAndGet() != 2);
+      network.filter((from, to, subject, isResponse, payload) ->
+          !(to.equals(follower) && subject.endsWith("-append")) || appends.incrementAndGet() != 2);
 
       long index = write(cluster);
 
@@ -148,9 +145,8 @@ class HeartbeatsTest {
     try (LocalCluster cluster = settled(3, 1)) {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId follower = cluster.follower(P1);
-      network.filter(
-          (from, to, subject, isResponse, payload) ->
-              subject.endsWith("-append") && (to.equals(follower) || from.equals(follower)));
+      network.filter((from, to, subject, isResponse, payload) ->
+          subject.endsWith("-append") && (to.equals(follower) || from.equals(follower)));
 
       long index = write(cluster);
 
@@ -232,9 +228,8 @@ class HeartbeatsTest {
     try (LocalCluster cluster = settled(3, 1)) {
       ReplicaId leader = cluster.leader(P1);
 
-      network.filter(
-          (from, to, subject, isResponse, payload) ->
-              !from.equals(leader) && subject.equals("heartbeat"));
+      network.filter((from, to, subject, isResponse, payload) ->
+          !from.equals(leader) && subject.equals("heartbeat"));
       pause(ELECTION_TIMEOUT.multipliedBy(2).plus(INTERVAL.multipliedBy(2)));
 
       assertThat(cluster.log(leader, P1).isUpToDateLeader()).isFalse();
@@ -252,15 +247,14 @@ class HeartbeatsTest {
       cluster.ids().forEach(other -> network.delay(starting, other, Duration.ofMillis(20)));
       Multiset<ReplicaId> open = ConcurrentHashMultiset.create();
       Set<Integer> openAtOnce = ConcurrentHashMap.newKeySet();
-      network.filter(
-          (from, to, subject, isResponse, payload) -> {
-            if (subject.startsWith("members/") && isResponse && to.equals(starting)) {
-              open.remove(from);
-            } else if (subject.startsWith("members/") && !isResponse && from.equals(starting)) {
-              openAtOnce.add(1 + open.add(to, 1));
-            }
-            return true;
-          });
+      network.filter((from, to, subject, isResponse, payload) -> {
+        if (subject.startsWith("members/") && isResponse && to.equals(starting)) {
+          open.remove(from);
+        } else if (subject.startsWith("members/") && !isResponse && from.equals(starting)) {
+          openAtOnce.add(1 + open.add(to, 1));
+        }
+        return true;
+      });
 
       cluster.launch(starting).orTimeout(10, TimeUnit.SECONDS).join();
 
@@ -274,9 +268,8 @@ class HeartbeatsTest {
     try (LocalCluster cluster = settled(3, 1)) {
       network.delay(id(1), id(2), Duration.ofMillis(10));
       network.delay(id(2), id(1), Duration.ofMillis(20));
-      network.filter(
-          (from, to, subject, isResponse, payload) ->
-              !(isBlocked && !isResponse && to.equals(id(1))));
+      network.filter((from, to, subject, isResponse, payload) ->
+          !(isBlocked && !isResponse && to.equals(id(1))));
       pause(Duration.ofSeconds(3));
       cluster.at(1).takeRoundTrips();
 

@@ -77,14 +77,13 @@ class LifecycleTest extends LifecycleContract {
       }
 
       // It hears of its leader, but gets no entries yet.
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (answer || !to.equals(late) || !subject.equals("raft/p1-append")) {
-              return true;
-            }
-            AppendRequest request = wire.decode(payload);
-            return request.entries().isEmpty();
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        if (answer || !to.equals(late) || !subject.equals("raft/p1-append")) {
+          return true;
+        }
+        AppendRequest request = wire.decode(payload);
+        return request.entries().isEmpty();
+      });
       CompletableFuture<Void> started = cluster.launch(late);
       Awaitility.await().until(() -> cluster.log(late, P1).leadership().leader().isPresent());
       Awaitility.await().during(Duration.ofMillis(300)).until(() -> !started.isDone());
@@ -105,14 +104,13 @@ class LifecycleTest extends LifecycleContract {
       cluster.log(next, P1).propose(RecordingMachine.update("a")).join();
       long before = cluster.log(cluster.leader(P1), P1).appliedIndex();
       Set<Long> sentCommitIndexes = ConcurrentHashMap.newKeySet();
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (!answer && from.equals(next) && subject.equals("raft/p1-append")) {
-              AppendRequest request = wire.decode(payload);
-              sentCommitIndexes.add(request.commitIndex());
-            }
-            return true;
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        if (!answer && from.equals(next) && subject.equals("raft/p1-append")) {
+          AppendRequest request = wire.decode(payload);
+          sentCommitIndexes.add(request.commitIndex());
+        }
+        return true;
+      });
 
       cluster.move(P1, next);
       cluster.log(next, P1).propose(RecordingMachine.update("b")).join();
@@ -151,9 +149,8 @@ class LifecycleTest extends LifecycleContract {
         AtomixCluster first =
             new AtomixCluster(settings, network, id -> new RecordingMachine(), failure -> {})) {
       assertThat(first.partitions()).containsOnlyKeys(PartitionId.SYSTEM);
-      assertThatThrownBy(
-              () ->
-                  new AtomixCluster(settings, network, id -> new RecordingMachine(), failure -> {}))
+      assertThatThrownBy(() ->
+              new AtomixCluster(settings, network, id -> new RecordingMachine(), failure -> {}))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining("is used by another process");
       assertThatThrownBy(() -> first.partition(P1))

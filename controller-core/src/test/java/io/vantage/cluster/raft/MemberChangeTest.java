@@ -85,10 +85,9 @@ class MemberChangeTest extends MemberChangeContract {
     start(3);
     cluster.move(PartitionId.SYSTEM, id(1));
     cluster.launch(id(4));
-    network.filter(
-        (from, to, subject, isResponse, payload) ->
-            !(to.equals(id(4)) && subject.endsWith("p1-append"))
-                && !(isResponse && subject.endsWith("change-members")));
+    network.filter((from, to, subject, isResponse, payload) ->
+        !(to.equals(id(4)) && subject.endsWith("p1-append"))
+            && !(isResponse && subject.endsWith("change-members")));
     var request = cluster.at(2).changeMembers(MemberChange.add(cluster.address(id(4))));
     while (!cluster.at(1).ids().contains(id(4))) {
       assertThat(request).isNotDone();
@@ -162,9 +161,8 @@ class MemberChangeTest extends MemberChangeContract {
     cluster.move(P1, id(1));
     cluster.launch(id(5));
     Voters voters = ((AtomixCluster) cluster.at(1)).engine(P1).replica.voters;
-    network.filter(
-        (from, to, subject, answer, payload) ->
-            !subject.endsWith("p1-append") || !voters.ids().contains(id(5)));
+    network.filter((from, to, subject, answer, payload) ->
+        !subject.endsWith("p1-append") || !voters.ids().contains(id(5)));
 
     cluster.at(1).changeMembers(MemberChange.replace(id(2), cluster.address(id(5)))).join();
     sleepUninterruptibly(Duration.ofSeconds(10));

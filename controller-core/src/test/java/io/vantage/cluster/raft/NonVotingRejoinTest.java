@@ -54,19 +54,17 @@ class NonVotingRejoinTest extends RejoinContract {
       network.isolate(behind, cluster.ids());
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
-          .until(
-              () -> {
-                cluster.log(leader, P1).propose(RecordingMachine.update("a", 30_000)).join();
-                return onRaftThread(leading, () -> leading.getLogReader().getFirstIndex()) > 1;
-              });
-      AtomicInteger answers = new AtomicInteger();
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (answer && from.equals(behind) && subject.equals("raft/p1-append")) {
-              answers.incrementAndGet();
-            }
-            return !subject.equals("raft/p1-install") && !subject.equals("raft/p1-poll");
+          .until(() -> {
+            cluster.log(leader, P1).propose(RecordingMachine.update("a", 30_000)).join();
+            return onRaftThread(leading, () -> leading.getLogReader().getFirstIndex()) > 1;
           });
+      AtomicInteger answers = new AtomicInteger();
+      network.filter((from, to, subject, answer, payload) -> {
+        if (answer && from.equals(behind) && subject.equals("raft/p1-append")) {
+          answers.incrementAndGet();
+        }
+        return !subject.equals("raft/p1-install") && !subject.equals("raft/p1-poll");
+      });
       network.heal();
       Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> answers.get() > 0);
       cluster.stop(behind);

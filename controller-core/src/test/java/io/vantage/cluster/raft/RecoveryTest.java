@@ -147,13 +147,10 @@ class RecoveryTest {
       }
       Set<ReplicaId> lagged = ConcurrentHashMap.newKeySet();
 
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            cluster.running().stream()
-                .filter(id -> cluster.log(id, P1).lags())
-                .forEach(lagged::add);
-            return true;
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        cluster.running().stream().filter(id -> cluster.log(id, P1).lags()).forEach(lagged::add);
+        return true;
+      });
       cluster.agreed(P1);
 
       assertThat(lagged).containsExactly(replica);
@@ -313,17 +310,16 @@ class RecoveryTest {
   @CsvSource({"15, false", "200, true"})
   void shouldTakeTheStateForLostOnlyWhenOneStepTakesMinutes(int seconds, boolean lost) {
     try (LocalCluster cluster = cluster()) {
-      cluster.services(
-          (id, onStop) ->
-              new ReplicatedService(new RecordingMachine(), onStop) {
-                @Override
-                public Batch.Response apply(long index, long term, Batch batch) {
-                  if (id.equals(P1)) {
-                    Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(seconds));
-                  }
-                  return super.apply(index, term, batch);
-                }
-              });
+      cluster.services((id, onStop) ->
+          new ReplicatedService(new RecordingMachine(), onStop) {
+            @Override
+            public Batch.Response apply(long index, long term, Batch batch) {
+              if (id.equals(P1)) {
+                Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(seconds));
+              }
+              return super.apply(index, term, batch);
+            }
+          });
       cluster.start();
       PartitionLog log = cluster.log(cluster.leader(P1), P1);
       log.propose(RecordingMachine.update("slow"));
@@ -337,20 +333,19 @@ class RecoveryTest {
   @Test
   void shouldGoOnAfterAStepThatTookMinutesOnEveryReplica() {
     try (LocalCluster cluster = cluster()) {
-      cluster.services(
-          (id, onStop) ->
-              new ReplicatedService(new RecordingMachine(), onStop) {
-                private boolean slow = id.equals(P1);
+      cluster.services((id, onStop) ->
+          new ReplicatedService(new RecordingMachine(), onStop) {
+            private boolean slow = id.equals(P1);
 
-                @Override
-                public Batch.Response apply(long index, long term, Batch batch) {
-                  if (slow) {
-                    slow = false;
-                    Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
-                  }
-                  return super.apply(index, term, batch);
-                }
-              });
+            @Override
+            public Batch.Response apply(long index, long term, Batch batch) {
+              if (slow) {
+                slow = false;
+                Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
+              }
+              return super.apply(index, term, batch);
+            }
+          });
       cluster.start();
       PartitionLog log = cluster.log(cluster.leader(P1), P1);
       var slow = log.propose(RecordingMachine.update("slow"));
@@ -366,16 +361,15 @@ class RecoveryTest {
   void shouldRestoreASnapshotOnceThatTakesMinutes() {
     AtomicInteger restores = new AtomicInteger();
     try (LocalCluster cluster = cluster()) {
-      cluster.services(
-          (id, onStop) ->
-              new ReplicatedService(new RecordingMachine(), onStop) {
-                @Override
-                public void restore(byte[] input) {
-                  restores.incrementAndGet();
-                  Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
-                  super.restore(input);
-                }
-              });
+      cluster.services((id, onStop) ->
+          new ReplicatedService(new RecordingMachine(), onStop) {
+            @Override
+            public void restore(byte[] input) {
+              restores.incrementAndGet();
+              Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
+              super.restore(input);
+            }
+          });
       cluster.start();
       compact(cluster);
       ReplicaId replica = cluster.follower(P1);
@@ -393,17 +387,16 @@ class RecoveryTest {
   void shouldTakeASnapshotAfterOneThatFailed() {
     AtomicBoolean failed = new AtomicBoolean();
     try (LocalCluster cluster = cluster()) {
-      cluster.services(
-          (id, onStop) ->
-              new ReplicatedService(new RecordingMachine(), onStop) {
-                @Override
-                public Supplier<byte[]> capture() {
-                  if (id.equals(P1) && !failed.getAndSet(true)) {
-                    throw new StackOverflowError("a test");
-                  }
-                  return super.capture();
-                }
-              });
+      cluster.services((id, onStop) ->
+          new ReplicatedService(new RecordingMachine(), onStop) {
+            @Override
+            public Supplier<byte[]> capture() {
+              if (id.equals(P1) && !failed.getAndSet(true)) {
+                throw new StackOverflowError("a test");
+              }
+              return super.capture();
+            }
+          });
       PartitionLog log = cluster.start().log(cluster.leader(P1), P1);
       for (int i = 0; i < 100; i++) {
         log.propose(RecordingMachine.update("u" + i, 20_000)).join();
@@ -442,11 +435,10 @@ class RecoveryTest {
 
   private void failOnce(String request) {
     AtomicBoolean failed = new AtomicBoolean();
-    network.filter(
-        (from, to, subject, answer, payload) -> {
-          checkState(!subject.equals(request) || failed.getAndSet(true), "fails once");
-          return true;
-        });
+    network.filter((from, to, subject, answer, payload) -> {
+      checkState(!subject.equals(request) || failed.getAndSet(true), "fails once");
+      return true;
+    });
   }
 
   /** The log restarts behind a snapshot, and has no entry yet when the process ends. */
@@ -459,9 +451,8 @@ class RecoveryTest {
       Simulation.current().orElseThrow().sleep(Duration.ofSeconds(5)); // they tell what they have
       cluster.stop(replica);
       write(cluster, leader, "u", () -> isCompacted(cluster));
-      network.filter(
-          (from, to, subject, answer, payload) ->
-              !to.equals(replica) || !subject.equals("raft/p1-append") || payload.length < 10_000);
+      network.filter((from, to, subject, answer, payload) ->
+          !to.equals(replica) || !subject.equals("raft/p1-append") || payload.length < 10_000);
       cluster.launch(replica);
       Awaitility.await().atMost(SOON).until(() -> hasSnapshot(replica));
       cluster.stop(replica);

@@ -55,15 +55,14 @@ class ReturnTest {
   }
 
   private void losePieces(Predicate<InstallRequest> lost) {
-    network.filter(
-        (from, to, subject, answer, payload) -> {
-          if (answer || !subject.equals("raft/p1-install")) {
-            return true;
-          }
-          InstallRequest piece = new EngineMessages().decode(payload);
-          pieces.add(piece);
-          return !lost.test(piece);
-        });
+    network.filter((from, to, subject, answer, payload) -> {
+      if (answer || !subject.equals("raft/p1-install")) {
+        return true;
+      }
+      InstallRequest piece = new EngineMessages().decode(payload);
+      pieces.add(piece);
+      return !lost.test(piece);
+    });
   }
 
   private void write(int count, int bytes) {
@@ -119,9 +118,8 @@ class ReturnTest {
 
     await()
         .atMost(SOON)
-        .until(
-            () ->
-                cluster.ids().stream().allMatch(id -> replica(id).compactor.snapshots.sum() == 1));
+        .until(() ->
+            cluster.ids().stream().allMatch(id -> replica(id).compactor.snapshots.sum() == 1));
     assertThat(pieces).isEmpty();
   }
 

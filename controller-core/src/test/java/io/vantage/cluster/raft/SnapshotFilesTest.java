@@ -83,18 +83,17 @@ class SnapshotFilesTest {
   @Test
   void shouldKeepACompletedSnapshotWhenThePowerFails() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
-      simulation.run(
-          () -> {
-            simulation.disk().track();
-            for (int index = 1; index <= 20; index++) { // a rename is undone only sometimes
-              write(open(), index, "state " + index).complete();
-              simulation.disk().losePower(directory);
-              assertThat(open().getCurrentSnapshot())
-                  .extracting(Snapshot::index)
-                  .isEqualTo((long) index);
-            }
-            return null;
-          });
+      simulation.run(() -> {
+        simulation.disk().track();
+        for (int index = 1; index <= 20; index++) { // a rename is undone only sometimes
+          write(open(), index, "state " + index).complete();
+          simulation.disk().losePower(directory);
+          assertThat(open().getCurrentSnapshot())
+              .extracting(Snapshot::index)
+              .isEqualTo((long) index);
+        }
+        return null;
+      });
     }
   }
 

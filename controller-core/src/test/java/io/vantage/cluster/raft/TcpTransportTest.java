@@ -107,22 +107,20 @@ class TcpTransportTest {
                   .join())
           .asString(StandardCharsets.UTF_8)
           .isEqualTo("r1!");
-      assertThatThrownBy(
-              () ->
-                  cluster
-                      .at(1)
-                      .messaging()
-                      .request(TestCluster.id(2), "silence", new byte[0], Duration.ofMillis(50))
-                      .join())
+      assertThatThrownBy(() ->
+              cluster
+                  .at(1)
+                  .messaging()
+                  .request(TestCluster.id(2), "silence", new byte[0], Duration.ofMillis(50))
+                  .join())
           .isInstanceOf(CompletionException.class)
           .hasCauseInstanceOf(TimeoutException.class);
-      assertThatThrownBy(
-              () ->
-                  cluster
-                      .at(1)
-                      .messaging()
-                      .request(TestCluster.id(2), "nobody", new byte[0], Duration.ofSeconds(20))
-                      .join())
+      assertThatThrownBy(() ->
+              cluster
+                  .at(1)
+                  .messaging()
+                  .request(TestCluster.id(2), "nobody", new byte[0], Duration.ofSeconds(20))
+                  .join())
           .hasMessageContaining("no handler for user/nobody");
     }
   }

@@ -34,12 +34,10 @@ class TransferTest extends TransferContract {
       ReplicaId leader = cluster.leader(P1);
       RaftReplica replica = cluster.at(leader).engine(P1).replica;
       CountDownLatch stalled = new CountDownLatch(1);
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            // Called by the sender, which is the thread of the leader's engine.
-            return !subject.equals("elect/p1")
-                || !Uninterruptibles.awaitUninterruptibly(stalled, SOON);
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        // Called by the sender, which is the thread of the leader's engine.
+        return !subject.equals("elect/p1") || !Uninterruptibles.awaitUninterruptibly(stalled, SOON);
+      });
 
       TransferOutcome outcome =
           cluster
@@ -98,11 +96,10 @@ class TransferTest extends TransferContract {
     try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       ReplicaId leader = cluster.leader(P1);
       RaftReplica replica = cluster.at(leader).engine(P1).replica;
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            checkState(!subject.equals("elect/p1"), "fails");
-            return true;
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        checkState(!subject.equals("elect/p1"), "fails");
+        return true;
+      });
       cluster.log(leader, P1).transfer(next(cluster, leader), Duration.ofMillis(300)).join();
       Awaitility.await().atMost(SOON).until(() -> !replica.appender.isHeldForTransfer);
     }

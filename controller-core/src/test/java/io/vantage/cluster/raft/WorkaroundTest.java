@@ -71,22 +71,21 @@ class WorkaroundTest {
     // every term, since another leader would settle.
     Set<ReplicaId> silent = ConcurrentHashMap.newKeySet();
     Set<String> wasSilent = ConcurrentHashMap.newKeySet();
-    network.filter(
-        (from, to, subject, answer, payload) -> {
-          if (!subject.equals("raft/p1-append")) {
-            return true;
-          }
-          if (answer) {
-            return !silent.contains(from);
-          }
-          AppendRequest request = WIRE.decode(payload);
-          if (!request.entries().isEmpty() && wasSilent.add(to + " in " + request.term())) {
-            silent.add(to);
-          } else if (request.entries().isEmpty() && request.prevLogIndex() > 0) {
-            silent.remove(to);
-          }
-          return true;
-        });
+    network.filter((from, to, subject, answer, payload) -> {
+      if (!subject.equals("raft/p1-append")) {
+        return true;
+      }
+      if (answer) {
+        return !silent.contains(from);
+      }
+      AppendRequest request = WIRE.decode(payload);
+      if (!request.entries().isEmpty() && wasSilent.add(to + " in " + request.term())) {
+        silent.add(to);
+      } else if (request.entries().isEmpty() && request.prevLogIndex() > 0) {
+        silent.remove(to);
+      }
+      return true;
+    });
     try (LocalCluster cluster = cluster()) {
       cluster.ids().forEach(cluster::launch);
       cluster.leader(P1);
@@ -170,15 +169,14 @@ class WorkaroundTest {
       cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
       cluster.agreed(P1);
       // It is cut off, but for the configuration that a new leader sends first of all.
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (!answer && from.equals(old) && subject.equals("raft/p1-append")) {
-              AppendRequest request = WIRE.decode(payload);
-              termsItLedIn.add(request.term());
-            }
-            boolean configuration = subject.endsWith("configure") && !answer && to.equals(old);
-            return configuration || (!from.equals(old) && !to.equals(old));
-          });
+      network.filter((from, to, subject, answer, payload) -> {
+        if (!answer && from.equals(old) && subject.equals("raft/p1-append")) {
+          AppendRequest request = WIRE.decode(payload);
+          termsItLedIn.add(request.term());
+        }
+        boolean configuration = subject.endsWith("configure") && !answer && to.equals(old);
+        return configuration || (!from.equals(old) && !to.equals(old));
+      });
       orderElection(cluster, old);
       long later = cluster.log(anotherLeader(cluster, old), P1).leadership().term();
       RaftReplica replica = cluster.at(old).engine(P1).replica;
@@ -260,10 +258,8 @@ class WorkaroundTest {
       cluster.log(other, P1).propose(RecordingMachine.update("second")).join();
       cluster.agreed(P1);
       cluster.stop(late);
-      network.filter(
-          (from, to, subject, answer, payload) ->
-              subject.startsWith("members/")
-                  || !List.of(from, to).containsAll(List.of(late, other)));
+      network.filter((from, to, subject, answer, payload) ->
+          subject.startsWith("members/") || !List.of(from, to).containsAll(List.of(late, other)));
       cluster.launch(late);
 
       // Not before the third one has told it of its past.
@@ -402,9 +398,8 @@ class WorkaroundTest {
                 return index;
               });
       cluster.stop(follower);
-      network.filter(
-          (from, to, subject, answer, payload) ->
-              answer || !to.equals(follower) || !subject.equals("raft/p1-append"));
+      network.filter((from, to, subject, answer, payload) ->
+          answer || !to.equals(follower) || !subject.equals("raft/p1-append"));
       cluster.launch(follower);
       RaftReplica replica = cluster.at(follower).engine(P1).replica;
       AppendRequest first = oneEntry(leader, term(cluster, leader), 0, 0);
@@ -444,12 +439,11 @@ class WorkaroundTest {
       ReplicaId next = cluster.follower(P1);
       RaftReplica replica = cluster.at(next).engine(P1).replica;
       AtomicBoolean hasFailed = new AtomicBoolean();
-      replica.addLeaderElectionListener(
-          leader -> {
-            if (leader.memberId().id().equals(next.name()) && !hasFailed.getAndSet(true)) {
-              throw new IllegalStateException("the leader fails before it has started its timers");
-            }
-          });
+      replica.addLeaderElectionListener(leader -> {
+        if (leader.memberId().id().equals(next.name()) && !hasFailed.getAndSet(true)) {
+          throw new IllegalStateException("the leader fails before it has started its timers");
+        }
+      });
 
       cluster.stand(P1, next, old);
       Awaitility.await().untilTrue(hasFailed);

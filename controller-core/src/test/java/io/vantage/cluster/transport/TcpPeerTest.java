@@ -72,14 +72,13 @@ class TcpPeerTest {
               () -> {});
       for (int i = 0; i < 2; i++) {
         Awaitility.await()
-            .until(
-                () -> {
-                  peer.request("echo", new byte[1], TIMEOUT);
-                  other.configureBlocking(false);
-                  try (SocketChannel connection = other.accept()) {
-                    return connection != null;
-                  }
-                });
+            .until(() -> {
+              peer.request("echo", new byte[1], TIMEOUT);
+              other.configureBlocking(false);
+              try (SocketChannel connection = other.accept()) {
+                return connection != null;
+              }
+            });
       }
       peer.close();
     }

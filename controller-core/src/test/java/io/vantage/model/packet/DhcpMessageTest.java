@@ -151,11 +151,10 @@ class DhcpMessageTest {
     frame[MESSAGE + 242] = 99;
 
     assertThat(parsed(frame))
-        .hasValueSatisfying(
-            message -> {
-              assertThat(message.address(DhcpMessage.REQUESTED_ADDRESS)).isEmpty();
-              assertThat(message.kind()).isEqualTo(Kind.NONE);
-            });
+        .hasValueSatisfying(message -> {
+          assertThat(message.address(DhcpMessage.REQUESTED_ADDRESS)).isEmpty();
+          assertThat(message.kind()).isEqualTo(Kind.NONE);
+        });
   }
 
   @Test
@@ -169,12 +168,11 @@ class DhcpMessageTest {
       }
       String where = "seed %d, round %d".formatted(seed, round);
       parsed(frame)
-          .ifPresent(
-              message -> {
-                assertThat(message.kind()).as(where).isNotNull();
-                assertThat(message.clientId()).isNotEmpty();
-                assertThat(message.toBytes()).hasSizeGreaterThanOrEqualTo(300);
-              });
+          .ifPresent(message -> {
+            assertThat(message.kind()).as(where).isNotNull();
+            assertThat(message.clientId()).isNotEmpty();
+            assertThat(message.toBytes()).hasSizeGreaterThanOrEqualTo(300);
+          });
     }
   }
 }

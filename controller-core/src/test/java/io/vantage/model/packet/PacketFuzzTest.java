@@ -22,14 +22,13 @@ class PacketFuzzTest extends FuzzTarget {
     EthernetHeader.isDiscovery(input);
 
     Optional<EthernetFrame> parsed = EthernetFrame.parse(input);
-    parsed.ifPresent(
-        frame -> {
-          frame.probedAddress();
-          frame.claimedAddress();
-          Fragment.of(frame, input);
-          TcpSegment.parse(input, frame);
-          DhcpMessage.parse(input, frame).ifPresent(PacketFuzzTest::use);
-        });
+    parsed.ifPresent(frame -> {
+      frame.probedAddress();
+      frame.claimedAddress();
+      Fragment.of(frame, input);
+      TcpSegment.parse(input, frame);
+      DhcpMessage.parse(input, frame).ifPresent(PacketFuzzTest::use);
+    });
     return parsed.isPresent();
   }
 

@@ -97,10 +97,8 @@ class DeterminismTest {
     List<Link> links =
         states.values().stream()
             .flatMap(state -> state.links().stream())
-            .filter(
-                link ->
-                    !stored.knows(link.to().dpid())
-                        || states.get(link.to().dpid()).isPortUp(link.to()))
+            .filter(link ->
+                !stored.knows(link.to().dpid()) || states.get(link.to().dpid()).isPortUp(link.to()))
             .toList();
     assertThat(shown.switches()).as(when).isEqualTo(Maps.transformValues(states, SwitchState::sw));
     assertThat(shown.ports().values())

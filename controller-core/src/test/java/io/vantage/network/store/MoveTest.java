@@ -273,12 +273,11 @@ class MoveTest {
       assertThat(answer.isDone() || writerDied).as("rule %d is answered", number).isTrue();
     }
     Set<FlowKey> acknowledged = new HashSet<>();
-    added.forEach(
-        (number, answer) -> {
-          if (answer.isDone() && !answer.isCompletedExceptionally()) {
-            acknowledged.add(rule(number).key());
-          }
-        });
+    added.forEach((number, answer) -> {
+      if (answer.isDone() && !answer.isCompletedExceptionally()) {
+        acknowledged.add(rule(number).key());
+      }
+    });
     assertThat(acknowledged).isNotEmpty();
     Member reference = leader(owner);
     for (Member member : members) {
@@ -412,10 +411,9 @@ class MoveTest {
     pass(Duration.ofSeconds(3));
     assertThat(image(P1)).isNotNull();
     assertThat(moveState(P1)).isEqualTo(new MoveState.Owned(DPID, 0));
-    until(
-        () ->
-            member(2).view.moves().values().stream()
-                .anyMatch(move -> move.phase() == SwitchMove.Phase.ABORTED));
+    until(() ->
+        member(2).view.moves().values().stream()
+            .anyMatch(move -> move.phase() == SwitchMove.Phase.ABORTED));
     cluster.elect(P2, 3);
     until(() -> lookAtAllViews() && isOver());
 
@@ -455,10 +453,9 @@ class MoveTest {
     cluster.depose(P1);
 
     member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
-    until(
-        () ->
-            member(2).view.moves().values().stream()
-                .anyMatch(move -> move.phase() == SwitchMove.Phase.ABORTED));
+    until(() ->
+        member(2).view.moves().values().stream()
+            .anyMatch(move -> move.phase() == SwitchMove.Phase.ABORTED));
     cluster.elect(P1, 1);
     until(() -> lookAtAllViews() && isOver());
 

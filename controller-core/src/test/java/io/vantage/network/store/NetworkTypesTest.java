@@ -100,9 +100,8 @@ class NetworkTypesTest {
   @Test
   void shouldReadTheCommandsOfThePreviousVersion() throws IOException {
     assertThat(resource("commands-v3.txt"))
-        .map(
-            line ->
-                CODEC.decode(HexFormat.of().parseHex(line.split(" ", 2)[1]), NetworkCommand.class))
+        .map(line ->
+            CODEC.decode(HexFormat.of().parseHex(line.split(" ", 2)[1]), NetworkCommand.class))
         .isSubsetOf(commands());
   }
 
@@ -211,11 +210,10 @@ class NetworkTypesTest {
 
     assertThat(kinds).hasSizeGreaterThan(30);
     assertThat(kinds)
-        .allSatisfy(
-            kind ->
-                assertThat(Pattern.compile("\\b" + kind + "\\[").matcher(samples).find())
-                    .as(kind)
-                    .isTrue());
+        .allSatisfy(kind ->
+            assertThat(Pattern.compile("\\b" + kind + "\\[").matcher(samples).find())
+                .as(kind)
+                .isTrue());
   }
 
   @Test

@@ -126,10 +126,9 @@ class ReplicatedNetworkTest {
     FlowRule rule = rule(dpid, 1);
     try (NetworkView.Subscription broken =
             test.view()
-                .subscribe(
-                    (partition, index, event) -> {
-                      throw new IllegalStateException("a listener's own mistake");
-                    });
+                .subscribe((partition, index, event) -> {
+                  throw new IllegalStateException("a listener's own mistake");
+                });
         NetworkView.Subscription good =
             test.view()
                 .subscribe((partition, index, event) -> seen.add(test.view().flow(rule.key())))) {

@@ -211,15 +211,13 @@ class AppStateTest {
             });
     List<String> notified = new CopyOnWriteArrayList<>();
     Thread first =
-        new Thread(
-            () ->
-                slow.onChange(
-                    (key, word) -> {
-                      notified.add(word.orElseThrow());
-                      if (word.get().equals("new")) {
-                        overtaken.countDown();
-                      }
-                    }));
+        new Thread(() ->
+            slow.onChange((key, word) -> {
+              notified.add(word.orElseThrow());
+              if (word.get().equals("new")) {
+                overtaken.countDown();
+              }
+            }));
     first.start();
     await().until(() -> reading.getCount() == 0);
 

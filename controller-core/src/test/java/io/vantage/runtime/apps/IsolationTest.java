@@ -144,11 +144,10 @@ class IsolationTest {
         app(
             "odd",
             context ->
-                context.onPacketIn(
-                    (packet, from) -> {
-                      seen.add(number(packet));
-                      return number(packet) % 2 == 1;
-                    })));
+                context.onPacketIn((packet, from) -> {
+                  seen.add(number(packet));
+                  return number(packet) % 2 == 1;
+                })));
     for (int i = 1; i <= 10; i++) {
       packet(i);
     }
@@ -164,22 +163,20 @@ class IsolationTest {
         app(
             "broken",
             context ->
-                context.onPacketIn(
-                    (packet, from) -> {
-                      throw new IllegalStateException("a mistake");
-                    })));
+                context.onPacketIn((packet, from) -> {
+                  throw new IllegalStateException("a mistake");
+                })));
     for (int i = 1; i <= 50; i++) {
       packet(i);
     }
     await().until(() -> last.size() == 50);
     assertThat(statistics("broken").failures()).isEqualTo(50);
     assertThat(statistics("broken").lastFailure().orElseThrow())
-        .satisfies(
-            last -> {
-              assertThat(last.during()).isEqualTo("a packet-in");
-              assertThat(last.error()).isEqualTo("java.lang.IllegalStateException: a mistake");
-              assertThat(last.place()).contains("IsolationTest.java:");
-            });
+        .satisfies(last -> {
+          assertThat(last.during()).isEqualTo("a packet-in");
+          assertThat(last.error()).isEqualTo("java.lang.IllegalStateException: a mistake");
+          assertThat(last.place()).contains("IsolationTest.java:");
+        });
   }
 
   @Test
@@ -189,12 +186,11 @@ class IsolationTest {
         app(
             "sleepy",
             context ->
-                context.onPacketIn(
-                    (packet, from) -> {
-                      asleep.countDown();
-                      block();
-                      return false;
-                    })));
+                context.onPacketIn((packet, from) -> {
+                  asleep.countDown();
+                  block();
+                  return false;
+                })));
     for (int i = 1; i <= 20; i++) {
       packet(i);
     }
@@ -228,12 +224,11 @@ class IsolationTest {
         app(
             "stalled",
             context ->
-                context.onPacketIn(
-                    (packet, from) -> {
-                      stalled.countDown();
-                      block();
-                      return handler.handle(packet, from);
-                    })));
+                context.onPacketIn((packet, from) -> {
+                  stalled.countDown();
+                  block();
+                  return handler.handle(packet, from);
+                })));
     packet(1);
     hold(stalled);
   }
@@ -277,12 +272,11 @@ class IsolationTest {
   /** An overloaded app only gets packets whose time is nearly over. */
   @Test
   void shouldLetTheOnlyAppFinishAPacketThatHasWaitedLong() {
-    installStalled(
-        (packet, from) -> {
-          nanos.addAndGet(Duration.ofSeconds(6).toNanos());
-          dispatcher.apps().releaseLatePackets();
-          return from.packetOut(packet, 2);
-        });
+    installStalled((packet, from) -> {
+      nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+      dispatcher.apps().releaseLatePackets();
+      return from.packetOut(packet, 2);
+    });
     packet(2);
 
     release.countDown();
@@ -295,11 +289,10 @@ class IsolationTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void shouldSendAPacketOnceIfTheMastershipEndsDuringItsCall(boolean isClaimed) {
-    installStalled(
-        (packet, from) -> {
-          from.flood(packet);
-          return isClaimed;
-        });
+    installStalled((packet, from) -> {
+      from.flood(packet);
+      return isClaimed;
+    });
     dispatcher.unmastered(channel.channel());
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
 
@@ -319,15 +312,14 @@ class IsolationTest {
         app(
             "slow",
             context ->
-                context.onPacketIn(
-                    (packet, from) -> {
-                      hold(sent);
-                      nanos.addAndGet(LATE * 6 / 10);
-                      if (calls.incrementAndGet() == 3) {
-                        block();
-                      }
-                      return false;
-                    })));
+                context.onPacketIn((packet, from) -> {
+                  hold(sent);
+                  nanos.addAndGet(LATE * 6 / 10);
+                  if (calls.incrementAndGet() == 3) {
+                    block();
+                  }
+                  return false;
+                })));
     for (int i = 1; i <= 100; i++) {
       packet(i);
     }
@@ -378,11 +370,10 @@ class IsolationTest {
                   .close();
             }));
     await()
-        .until(
-            () -> {
-              System.gc();
-              return listeners.get(0).get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return listeners.get(0).get() == null;
+        });
   }
 
   private static String threadName() {
@@ -398,15 +389,14 @@ class IsolationTest {
         app(
             "sleepy",
             context ->
-                context.onEvent(
-                    (partition, index, event) -> {
-                      asleep.countDown();
-                      block();
-                      notifications.incrementAndGet();
-                      if (event instanceof NetworkEvent.PartitionRestored) {
-                        anew.incrementAndGet();
-                      }
-                    })));
+                context.onEvent((partition, index, event) -> {
+                  asleep.countDown();
+                  block();
+                  notifications.incrementAndGet();
+                  if (event instanceof NetworkEvent.PartitionRestored) {
+                    anew.incrementAndGet();
+                  }
+                })));
     int changes = 10_050;
     List<CompletableFuture<Receipt>> applied = new ArrayList<>();
     for (int i = 0; i < changes; i++) {
@@ -434,10 +424,9 @@ class IsolationTest {
       packet(i);
     }
     await()
-        .untilAsserted(
-            () ->
-                assertThat(Stream.of(first, second, last).flatMap(Collection::stream))
-                    .containsAll(IntStream.rangeClosed(1, 80).boxed().toList()));
+        .untilAsserted(() ->
+            assertThat(Stream.of(first, second, last).flatMap(Collection::stream))
+                .containsAll(IntStream.rangeClosed(1, 80).boxed().toList()));
     assertThat(first).allMatch(number -> number <= 40);
 
     dispatcher.apps().stop("mine");
@@ -482,11 +471,10 @@ class IsolationTest {
         app(
             "b-greedy",
             context ->
-                context.onPacketIn(
-                    (packet, from) -> {
-                      byte[] much = new byte[50 << 20];
-                      return much[number(packet)] != 0;
-                    })));
+                context.onPacketIn((packet, from) -> {
+                  byte[] much = new byte[50 << 20];
+                  return much[number(packet)] != 0;
+                })));
     dispatcher.apps().sampleAllocation();
     packet(1);
     await().until(() -> last.size() == 1);

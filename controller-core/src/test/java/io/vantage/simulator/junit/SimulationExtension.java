@@ -110,15 +110,14 @@ final class SimulationExtension implements InvocationInterceptor, AfterEachCallb
     }
     Throwable[] thrown = new Throwable[1];
     T result =
-        simulation.run(
-            () -> {
-              try {
-                return invocation.proceed();
-              } catch (Throwable e) {
-                thrown[0] = e;
-                return null;
-              }
-            });
+        simulation.run(() -> {
+          try {
+            return invocation.proceed();
+          } catch (Throwable e) {
+            thrown[0] = e;
+            return null;
+          }
+        });
     if (thrown[0] != null) {
       throw thrown[0];
     }

@@ -46,10 +46,9 @@ record FolderDamage(Kind kind, Path folder, Path sibling, List<Path> replicas) {
   /** Returns a damaged copy of the files. */
   Map<Path, byte[]> applyTo(Map<Path, byte[]> files) {
     Map<Path, byte[]> damaged = new TreeMap<>();
-    files.forEach(
-        (file, bytes) ->
-            newPlaceOf(file.getParent())
-                .ifPresent(place -> damaged.put(place.resolve(file.getFileName()), bytes)));
+    files.forEach((file, bytes) ->
+        newPlaceOf(file.getParent())
+            .ifPresent(place -> damaged.put(place.resolve(file.getFileName()), bytes)));
     return damaged;
   }
 

@@ -36,18 +36,16 @@ final class Reference {
   /** Returns the texts by name. It runs a replica briefly, to read its REST API and its metrics. */
   static Map<String, String> texts(CommandLine vantage) throws IOException {
     String settings = Resources.toString(Resources.getResource("reference.conf"), UTF_8);
-    return SingleReplica.runWith(
-        replica -> {
-          ApiClient client =
-              new ApiClient(List.of("http://127.0.0.1:" + replica.httpPort()), TIMEOUT);
-          return Map.of(
-              "commands", commands(vantage.setUsageHelpAutoWidth(false)),
-              "settings", "```text\n" + settings + "```\n",
-              "match-fields", fields(),
-              "actions", actions(),
-              "rest", RestReference.markdown(client.of(DocumentationApi.class).getOpenApi()),
-              "metrics", metrics(awaitAllMetrics(client.of(MetricsApi.class))));
-        });
+    return SingleReplica.runWith(replica -> {
+      ApiClient client = new ApiClient(List.of("http://127.0.0.1:" + replica.httpPort()), TIMEOUT);
+      return Map.of(
+          "commands", commands(vantage.setUsageHelpAutoWidth(false)),
+          "settings", "```text\n" + settings + "```\n",
+          "match-fields", fields(),
+          "actions", actions(),
+          "rest", RestReference.markdown(client.of(DocumentationApi.class).getOpenApi()),
+          "metrics", metrics(awaitAllMetrics(client.of(MetricsApi.class))));
+    });
   }
 
   private static String commands(CommandLine command) {
@@ -66,19 +64,16 @@ final class Reference {
     return table(
         List.of("field", "other names", "bits", "mask", "needs", "defined by"),
         Stream.of(Field.values())
-            .map(
-                field ->
-                    List.of(
-                        code(field.toString()),
-                        field.aliases().stream().map(Reference::code).collect(joining(", ")),
-                        Integer.toString(field.width()),
-                        field.isMaskable() ? "yes" : "",
-                        prerequisite(field.protocol()),
-                        field.openFlow10Layout().bytes() > 0
-                            ? "OpenFlow 1.0"
-                            : field.oxm() >= 0 && field.oxm() < 40
-                                ? "OpenFlow 1.3"
-                                : "Open vSwitch")));
+            .map(field ->
+                List.of(
+                    code(field.toString()),
+                    field.aliases().stream().map(Reference::code).collect(joining(", ")),
+                    Integer.toString(field.width()),
+                    field.isMaskable() ? "yes" : "",
+                    prerequisite(field.protocol()),
+                    field.openFlow10Layout().bytes() > 0
+                        ? "OpenFlow 1.0"
+                        : field.oxm() >= 0 && field.oxm() < 40 ? "OpenFlow 1.3" : "Open vSwitch")));
   }
 
   private static String prerequisite(Field.Protocol protocol) {
@@ -118,13 +113,12 @@ final class Reference {
         METRIC
             .matcher(response)
             .results()
-            .map(
-                metric ->
-                    List.of(
-                        code(metric.group(1)),
-                        metric.group(3),
-                        Objects.toString(metric.group(4), ""),
-                        metric.group(2))));
+            .map(metric ->
+                List.of(
+                    code(metric.group(1)),
+                    metric.group(3),
+                    Objects.toString(metric.group(4), ""),
+                    metric.group(2))));
   }
 
   static String code(String text) {

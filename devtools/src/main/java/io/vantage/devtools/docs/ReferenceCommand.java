@@ -53,9 +53,8 @@ public final class ReferenceCommand extends LocalCommand {
     String text =
         GENERATED
             .matcher(old)
-            .replaceAll(
-                part ->
-                    "$1\n\n" + Matcher.quoteReplacement(texts.get(part.group(2)).strip()) + "\n\n");
+            .replaceAll(part ->
+                "$1\n\n" + Matcher.quoteReplacement(texts.get(part.group(2)).strip()) + "\n\n");
     if (!text.equals(old)) {
       Files.writeString(page, text);
     }

@@ -138,15 +138,14 @@ final class ApiClients {
           client,
           api ->
               incrementCounter(replica, client)
-                  .whenComplete(
-                      (read, error) -> {
-                        pending--;
-                        if (error != null) {
-                          world.history.violation(
-                              "client %d of %s cannot change state: %s"
-                                  .formatted(client, replica.id(), error));
-                        }
-                      }));
+                  .whenComplete((read, error) -> {
+                    pending--;
+                    if (error != null) {
+                      world.history.violation(
+                          "client %d of %s cannot change state: %s"
+                              .formatted(client, replica.id(), error));
+                    }
+                  }));
     }
   }
 
@@ -164,15 +163,14 @@ final class ApiClients {
         .submit(
             new NetworkCommand.PutState(
                 partition, key, value + PADDING, NetworkCommand.PutState.ANY_VERSION))
-        .whenComplete(
-            (receipt, error) -> {
-              if (error != null) {
-                failed++;
-              } else {
-                answered++;
-                checker.acknowledged(key, value);
-              }
-            })
+        .whenComplete((receipt, error) -> {
+          if (error != null) {
+            failed++;
+          } else {
+            answered++;
+            checker.acknowledged(key, value);
+          }
+        })
         .thenCompose(receipt -> read(key, value, receipt));
   }
 
@@ -190,14 +188,13 @@ final class ApiClients {
     Network network = replica.controller().network();
     return network
         .await(receipt, READ_TIMEOUT)
-        .thenRun(
-            () -> {
-              long seen = value(network.view(), key);
-              if (seen < value) {
-                world.history.violation(
-                    replica.id() + " shows " + key + " = " + seen + " instead of " + value);
-              }
-            });
+        .thenRun(() -> {
+          long seen = value(network.view(), key);
+          if (seen < value) {
+            world.history.violation(
+                replica.id() + " shows " + key + " = " + seen + " instead of " + value);
+          }
+        });
   }
 
   /** Checks that all changes since the end of the faults were acknowledged and can be read. */
@@ -251,17 +248,16 @@ final class ApiClients {
     int change = changes.merge(rule.key(), 1, Integer::sum);
     mustExist.remove(rule.key());
     CompletableFuture<?> answer = replica.controller().network().submit(command);
-    answer.whenComplete(
-        (receipt, error) -> {
-          if (error != null) {
-            failed++;
-            return;
-          }
-          answered++;
-          if (number >= SHARED_RULES && changes.get(rule.key()) == change) {
-            mustExist.put(rule.key(), add);
-          }
-        });
+    answer.whenComplete((receipt, error) -> {
+      if (error != null) {
+        failed++;
+        return;
+      }
+      answered++;
+      if (number >= SHARED_RULES && changes.get(rule.key()) == change) {
+        mustExist.put(rule.key(), add);
+      }
+    });
   }
 
   /**
@@ -285,31 +281,25 @@ final class ApiClients {
     List<String> lost = new ArrayList<>();
     checker
         .acknowledged()
-        .forEach(
-            (key, value) -> {
-              long seen = value(view, key);
-              if (seen < value || seen > requested.get(key)) {
-                lost.add(
-                    key
-                        + " = "
-                        + seen
-                        + ", acknowledged "
-                        + value
-                        + ", requested "
-                        + requested.get(key));
-              }
-            });
-    mustExist.forEach(
-        (rule, shouldExist) -> {
-          if (view.flow(rule).isPresent() != shouldExist) {
+        .forEach((key, value) -> {
+          long seen = value(view, key);
+          if (seen < value || seen > requested.get(key)) {
             lost.add(
-                "the last change of "
-                    + rule
-                    + ", which must "
-                    + (shouldExist ? "" : "not ")
-                    + "exist");
+                key
+                    + " = "
+                    + seen
+                    + ", acknowledged "
+                    + value
+                    + ", requested "
+                    + requested.get(key));
           }
         });
+    mustExist.forEach((rule, shouldExist) -> {
+      if (view.flow(rule).isPresent() != shouldExist) {
+        lost.add(
+            "the last change of " + rule + ", which must " + (shouldExist ? "" : "not ") + "exist");
+      }
+    });
     return lost;
   }
 }

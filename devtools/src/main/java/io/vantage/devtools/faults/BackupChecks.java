@@ -88,12 +88,11 @@ final class BackupChecks {
             wrong.add("has a rule twice");
           }
           lostRules.apply(rules).forEach(lost -> wrong.add("lacks " + lost));
-          counts.forEach(
-              (key, value) -> {
-                if (ApiClients.number(state.entries().getOrDefault(key, "0 ")) < value) {
-                  wrong.add("lacks " + key + " = " + value);
-                }
-              });
+          counts.forEach((key, value) -> {
+            if (ApiClients.number(state.entries().getOrDefault(key, "0 ")) < value) {
+              wrong.add("lacks " + key + " = " + value);
+            }
+          });
           wrong.forEach(what -> history.violation("the backup of " + replica.id() + " " + what));
           firstTaken = firstTaken.or(() -> Optional.of(file));
         });
@@ -171,13 +170,9 @@ final class BackupChecks {
     lastRestored.ifPresent(
         file -> mustRestore(replica, backupsOfOwnerOnly(replica), file, List.of(OWNER)));
     checker.allowCountersToDecrease();
-    firstTaken.ifPresent(
-        file ->
-            mustRestore(
-                replica,
-                replica.controller().backups(),
-                file,
-                List.of(OWNER, InvariantChecker.APP)));
+    firstTaken.ifPresent(file ->
+        mustRestore(
+            replica, replica.controller().backups(), file, List.of(OWNER, InvariantChecker.APP)));
     return lastRestored.isPresent() || firstTaken.isPresent();
   }
 

@@ -80,9 +80,8 @@ final class ControllerFaults {
           cluster
               .replica(one)
               .filter(SimulatedReplica::isReady)
-              .ifPresent(
-                  replica ->
-                      faults.during(fault, "of " + one, on -> ring.setControlCut(replica, on)));
+              .ifPresent(replica ->
+                  faults.during(fault, "of " + one, on -> ring.setControlCut(replica, on)));
       case SLOW_SWITCH -> injectDefect(fault, faults, sw, Defect.SLOW);
       case LATE_BARRIERS -> injectDefect(fault, faults, sw, Defect.LATE_BARRIERS);
       case STALLED_SWITCH -> injectDefect(fault, faults, sw, Defect.STALLED);
@@ -157,20 +156,19 @@ final class ControllerFaults {
    */
   private static void writeForeignMaps(SimulatedReplica replica) {
     Map<String, String> maps = ImmutableMap.of(StateKey.CORE, "damped", Intent.OWNER, Intents.MAP);
-    maps.forEach(
-        (app, map) ->
-            replica.call(
-                0,
-                api -> {
-                  try {
-                    var unused =
-                        new AppMaps(api.network())
-                            .forWriting(app, map)
-                            .compareAndSet("note", PutState.ANY_VERSION, Optional.of("x"));
-                  } catch (ApiException refused) {
-                    // This is the right outcome.
-                  }
-                }));
+    maps.forEach((app, map) ->
+        replica.call(
+            0,
+            api -> {
+              try {
+                var unused =
+                    new AppMaps(api.network())
+                        .forWriting(app, map)
+                        .compareAndSet("note", PutState.ANY_VERSION, Optional.of("x"));
+              } catch (ApiException refused) {
+                // This is the right outcome.
+              }
+            }));
   }
 
   private void addPartition(ReplicaId at, Fault fault, FaultInjector faults) {
@@ -180,17 +178,15 @@ final class ControllerFaults {
         api ->
             api.cluster()
                 .addPartition(added)
-                .thenCompose(
-                    done -> {
-                      partitions = Math.max(partitions, added.number());
-                      return api.network().submit(new NetworkCommand.BeginMove(dpid, added));
-                    })
-                .whenComplete(
-                    (moving, error) ->
-                        history.add(
-                            error == null
-                                ? added + " serves, and " + dpid + " moves there"
-                                : "using " + added + " fails: " + Throwables.getRootCause(error)));
+                .thenCompose(done -> {
+                  partitions = Math.max(partitions, added.number());
+                  return api.network().submit(new NetworkCommand.BeginMove(dpid, added));
+                })
+                .whenComplete((moving, error) ->
+                    history.add(
+                        error == null
+                            ? added + " serves, and " + dpid + " moves there"
+                            : "using " + added + " fails: " + Throwables.getRootCause(error)));
     if (partitions < MAX_PARTITIONS && call(at, add)) {
       history.add(fault.kind(), added + " at " + at);
       long delay = fault.millis() % 1500;
@@ -213,11 +209,10 @@ final class ControllerFaults {
     cluster
         .replica(id)
         .filter(SimulatedReplica::isReady)
-        .ifPresent(
-            replica -> {
-              history.add(kind, "at " + id);
-              action.accept(replica);
-            });
+        .ifPresent(replica -> {
+          history.add(kind, "at " + id);
+          action.accept(replica);
+        });
   }
 
   /** Calls the API of a replica if it is ready, and returns whether it was. */

@@ -138,11 +138,10 @@ final class ControllerWorkload implements Workload {
     }
     world.cluster.running().stream()
         .filter(SimulatedReplica::isReady)
-        .forEach(
-            replica ->
-                clients
-                    .lost(replica.controller().network().view())
-                    .forEach(what -> history.violation(replica.id() + " has lost " + what)));
+        .forEach(replica ->
+            clients
+                .lost(replica.controller().network().view())
+                .forEach(what -> history.violation(replica.id() + " has lost " + what)));
     if (history.isClean() && backups.restoreAfterFaults()) {
       awaitService(RECOVERY_TIMEOUT); // waits until the switches have the restored rules
     }

@@ -308,24 +308,22 @@ final class FaultInjector {
     cluster
         .replica(requester)
         .filter(SimulatedReplica::isReady)
-        .ifPresent(
-            replica -> {
-              history.add(
-                  Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + requester);
-              replica.execute(
-                  0, () -> replica.cluster().partition(partition).transfer(to, TRANSFER_TIMEOUT));
-            });
+        .ifPresent(replica -> {
+          history.add(
+              Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + requester);
+          replica.execute(
+              0, () -> replica.cluster().partition(partition).transfer(to, TRANSFER_TIMEOUT));
+        });
   }
 
   private void takeOver(ReplicaId successor, PartitionId partition) {
     cluster
         .replica(successor)
         .filter(SimulatedReplica::isReady)
-        .ifPresent(
-            replica -> {
-              history.add(Kind.TAKEOVER, "of " + partition + " by " + successor);
-              PartitionLog log = replica.cluster().partition(partition);
-              replica.execute(0, () -> log.takeOver(log.leadership()));
-            });
+        .ifPresent(replica -> {
+          history.add(Kind.TAKEOVER, "of " + partition + " by " + successor);
+          PartitionLog log = replica.cluster().partition(partition);
+          replica.execute(0, () -> log.takeOver(log.leadership()));
+        });
   }
 }

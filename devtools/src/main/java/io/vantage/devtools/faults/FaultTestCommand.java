@@ -154,13 +154,12 @@ public final class FaultTestCommand extends LocalCommand {
 
   /** Checks the options, and returns the seeds to try. */
   private Seeds seedRange() {
-    minutes.ifPresent(
-        given -> {
-          checkArgument(given > 0, "--minutes must be more than 0, not %s", given);
-          checkArgument(
-              seed.isEmpty() && seeds.isEmpty(),
-              "--minutes is for random seeds and cannot be combined with --seed or --seeds");
-        });
+    minutes.ifPresent(given -> {
+      checkArgument(given > 0, "--minutes must be more than 0, not %s", given);
+      checkArgument(
+          seed.isEmpty() && seeds.isEmpty(),
+          "--minutes is for random seeds and cannot be combined with --seed or --seeds");
+    });
     checkArgument(
         Fault.Kind.of(layer).containsAll(kinds), "some of these --faults need --layer controller");
     checkArgument(jobs >= 1, "--jobs must be at least 1, not %s", jobs);

@@ -117,12 +117,11 @@ final class InvariantChecker {
     NetworkView view = replica.controller().network().view();
     acknowledgedBeforeStart
         .getOrDefault(replica.process(), Map.of())
-        .forEach(
-            (key, value) -> {
-              if (ApiClients.value(view, key) < value) {
-                violation(replica.id() + " is ready, but without " + key + " = " + value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (ApiClients.value(view, key) < value) {
+            violation(replica.id() + " is ready, but without " + key + " = " + value);
+          }
+        });
     acknowledgedBeforeStart.remove(replica.process());
   }
 

@@ -114,11 +114,9 @@ final class LastingFault {
         Stream.of(block.from() + " does not say that it cannot reach " + block.to())
             .filter(problem -> !isReported),
         partitions().stream()
-            .flatMap(
-                id ->
-                    world.cluster.leader(id).filter(cut.unfit::contains).stream()
-                        .map(
-                            leader -> leader + " still leads " + id + ", although it is cut off")));
+            .flatMap(id ->
+                world.cluster.leader(id).filter(cut.unfit::contains).stream()
+                    .map(leader -> leader + " still leads " + id + ", although it is cut off")));
   }
 
   /**
@@ -128,11 +126,10 @@ final class LastingFault {
   private void checkFailedLink() {
     if (random.nextBoolean()) {
       ring.relayingReplica()
-          .ifPresent(
-              relay -> {
-                world.history.add("the relay " + relay + " dies");
-                world.kill(relay, /* announced= */ false);
-              });
+          .ifPresent(relay -> {
+            world.history.add("the relay " + relay + " dies");
+            world.kill(relay, /* announced= */ false);
+          });
       int cable = random.nextInt(ring.switches.size());
       world.history.add("a cable fails at " + ring.switches.get(cable).id());
       ring.setCable(cable, false);

@@ -44,11 +44,10 @@ final class Links {
     random = simulation.random("links");
     maxDelayMicros = Plan.oneOf(List.of(500, 10_000, 40_000), random);
     lossWithNoise = Plan.oneOf(List.of(0.02, 0.02, 0.15), random);
-    network.filter(
-        (from, to, subject, isResponse, payload) -> {
-          tap.onMessage(from, to, subject, isResponse, payload);
-          return blocks.isEmpty() || !blocks.contains(new Block(from, to, isResponse));
-        });
+    network.filter((from, to, subject, isResponse, payload) -> {
+      tap.onMessage(from, to, subject, isResponse, payload);
+      return blocks.isEmpty() || !blocks.contains(new Block(from, to, isResponse));
+    });
     cluster.ids().forEach(this::connect);
   }
 
@@ -95,11 +94,10 @@ final class Links {
   /** Returns the blocks that cut all links between a group of replicas and the others. */
   List<Block> around(Collection<ReplicaId> group) {
     return group.stream()
-        .flatMap(
-            in ->
-                others(in).stream()
-                    .filter(out -> !group.contains(out))
-                    .flatMap(out -> between(in, out).stream()))
+        .flatMap(in ->
+            others(in).stream()
+                .filter(out -> !group.contains(out))
+                .flatMap(out -> between(in, out).stream()))
         .toList();
   }
 

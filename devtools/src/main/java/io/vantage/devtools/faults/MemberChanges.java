@@ -105,19 +105,17 @@ final class MemberChanges {
             replica
                 .cluster()
                 .changeMembers(change)
-                .whenComplete(
-                    (done, error) -> {
-                      Throwable cause = error == null ? null : Throwables.getRootCause(error);
-                      history.add(
-                          what
-                              + (cause == null ? " is accepted" : " fails: " + cause.getMessage()));
-                      if (cause instanceof MemberChangeException) {
-                        change
-                            .joining()
-                            .map(Replica::id)
-                            .ifPresent(id -> world.after(0, () -> retireUnlessListed(id)));
-                      }
-                    }));
+                .whenComplete((done, error) -> {
+                  Throwable cause = error == null ? null : Throwables.getRootCause(error);
+                  history.add(
+                      what + (cause == null ? " is accepted" : " fails: " + cause.getMessage()));
+                  if (cause instanceof MemberChangeException) {
+                    change
+                        .joining()
+                        .map(Replica::id)
+                        .ifPresent(id -> world.after(0, () -> retireUnlessListed(id)));
+                  }
+                }));
   }
 
   private void retireUnlessListed(ReplicaId id) {
@@ -164,13 +162,9 @@ final class MemberChanges {
     if (membership.isEmpty()) {
       cluster
           .running()
-          .forEach(
-              it ->
-                  history.violation(
-                      "the membership change is not complete at "
-                          + it.id()
-                          + ": "
-                          + membership(it)));
+          .forEach(it ->
+              history.violation(
+                  "the membership change is not complete at " + it.id() + ": " + membership(it)));
       return false;
     }
     cluster.ids().stream().filter(id -> membership.get().find(id).isEmpty()).forEach(world::retire);
@@ -186,10 +180,9 @@ final class MemberChanges {
         .leader(PartitionId.SYSTEM)
         .flatMap(cluster::replica)
         .map(MemberChanges::membership)
-        .filter(
-            membership ->
-                !membership.isChanging()
-                    && cluster.ids().stream().allMatch(id -> isAwareOf(id, membership)));
+        .filter(membership ->
+            !membership.isChanging()
+                && cluster.ids().stream().allMatch(id -> isAwareOf(id, membership)));
   }
 
   private boolean isAwareOf(ReplicaId id, ClusterMembership membership) {

@@ -77,14 +77,12 @@ final class PacketChecks {
     this.world = world;
     this.switches = ring.switches;
     hosts()
-        .forEach(
-            host ->
-                switches
-                    .get(host)
-                    .tap(
-                        PORT,
-                        bytes ->
-                            EthernetFrame.parse(bytes).ifPresent(frame -> receive(host, frame))));
+        .forEach(host ->
+            switches
+                .get(host)
+                .tap(
+                    PORT,
+                    bytes -> EthernetFrame.parse(bytes).ifPresent(frame -> receive(host, frame))));
     switches.forEach(sw -> sw.onLoop(this::onLoop));
   }
 
@@ -103,9 +101,8 @@ final class PacketChecks {
   /** Announces the hosts, and configures the router, the access list and the intent. */
   void setUp() {
     hosts()
-        .forEach(
-            host ->
-                switches.get(host).receive(PORT, Frames.announcement(mac(host), address(host), 0)));
+        .forEach(host ->
+            switches.get(host).receive(PORT, Frames.announcement(mac(host), address(host), 0)));
     Intent intent =
         new Intent.HostToHost(
             new IntentId(1),
@@ -186,12 +183,11 @@ final class PacketChecks {
           .forEach(port -> sw.tap(port, frame -> checkNotDenied(sw, frame)));
     }
     hosts()
-        .forEach(
-            host ->
-                switches
-                    .get(host)
-                    .afterEachChange(
-                        change -> send(new Datagram(host, (host + 2) % switches.size(), DENIED))));
+        .forEach(host ->
+            switches
+                .get(host)
+                .afterEachChange(
+                    change -> send(new Datagram(host, (host + 2) % switches.size(), DENIED))));
     world.after(0, this::stream);
   }
 
@@ -234,9 +230,8 @@ final class PacketChecks {
   private Supplier<List<String>> sendAll(int port, int expectedCopies) {
     List<Datagram> all =
         hosts()
-            .flatMap(
-                from ->
-                    hosts().filter(to -> !to.equals(from)).map(to -> new Datagram(from, to, port)))
+            .flatMap(from ->
+                hosts().filter(to -> !to.equals(from)).map(to -> new Datagram(from, to, port)))
             .toList();
     arrivals.removeAll(all);
     all.forEach(this::send);

@@ -190,17 +190,16 @@ final class RaftSafety {
       return; // The voter may have got new entries since it has decided.
     }
     end(seen)
-        .ifPresent(
-            own ->
-                require(
-                    !offered.isBehind(own),
-                    "Election Restriction",
-                    "%s has voted in term %d for %s, whose log ends at %s, although its own ends at %s",
-                    voter,
-                    term,
-                    candidate,
-                    offered,
-                    own));
+        .ifPresent(own ->
+            require(
+                !offered.isBehind(own),
+                "Election Restriction",
+                "%s has voted in term %d for %s, whose log ends at %s, although its own ends at %s",
+                voter,
+                term,
+                candidate,
+                offered,
+                own));
     Position lost = lostWithDisk.get(voter);
     require(
         lost == null || !offered.isBehind(lost),
@@ -276,15 +275,14 @@ final class RaftSafety {
         .filter(commit -> commit.getValue().inTerm < seen.term)
         .findFirst()
         .map(commit -> new Position(commit.getValue().entryTerm, commit.getKey()))
-        .ifPresent(
-            newest ->
-                require(
-                    seen.has(newest),
-                    "Leader Completeness",
-                    "%s leads in term %d without the committed entry %s",
-                    id,
-                    seen.term,
-                    newest));
+        .ifPresent(newest ->
+            require(
+                seen.has(newest),
+                "Leader Completeness",
+                "%s leads in term %d without the committed entry %s",
+                id,
+                seen.term,
+                newest));
     replicas.entrySet().stream()
         .filter(other -> other.getValue().leads && other.getValue().term < seen.term)
         .map(Map.Entry::getKey)
@@ -321,10 +319,8 @@ final class RaftSafety {
     boolean keepsEnd = oldEnd.map(seen::has).orElse(true);
     require(
         keepsEnd || !staysLeader, "Leader Append-Only", "%s has dropped its entry %s", id, oldEnd);
-    seen.durableCommit.ifPresent(
-        entry ->
-            require(
-                seen.has(entry), "Durability", "%s has lost the committed entry %s", id, entry));
+    seen.durableCommit.ifPresent(entry ->
+        require(seen.has(entry), "Durability", "%s has lost the committed entry %s", id, entry));
     if (!wasRunning && lastEntry == null && snapshot > 0) {
       reached.add(RareSituation.STARTED_WITH_EMPTY_LOG);
     } else if (wasRunning && (!keepsEnd || lastIndex > raft.getCommitIndex())) {

@@ -123,11 +123,10 @@ final class RaftWorkload implements Workload {
   private void checkWhenReady(SimulatedReplica replica) {
     Map<PartitionId, Integer> expected =
         Map.copyOf(Maps.transformValues(ledgers, Ledger::acknowledged));
-    replica.onReady(
-        () ->
-            ledgers
-                .keySet()
-                .forEach(id -> requirePosition(replica.id(), id, expected.get(id), "is ready")));
+    replica.onReady(() ->
+        ledgers
+            .keySet()
+            .forEach(id -> requirePosition(replica.id(), id, expected.get(id), "is ready")));
   }
 
   private void requirePosition(ReplicaId id, PartitionId partition, int expected, String when) {
@@ -172,18 +171,17 @@ final class RaftWorkload implements Workload {
                   .cluster()
                   .partition(partition)
                   .propose(update)
-                  .whenComplete(
-                      (receipt, error) -> {
-                        if (error == null) {
-                          answered++;
-                          position.complete(ledger.onAcknowledged(update, receipt));
-                          read(receipt, position.join());
-                        } else {
-                          failed++;
-                          position.completeExceptionally(error);
-                          history.reached(RareSituation.UPDATE_TIMED_OUT, replica.id());
-                        }
-                      });
+                  .whenComplete((receipt, error) -> {
+                    if (error == null) {
+                      answered++;
+                      position.complete(ledger.onAcknowledged(update, receipt));
+                      read(receipt, position.join());
+                    } else {
+                      failed++;
+                      position.completeExceptionally(error);
+                      history.reached(RareSituation.UPDATE_TIMED_OUT, replica.id());
+                    }
+                  });
         });
     return position;
   }
@@ -193,22 +191,20 @@ final class RaftWorkload implements Workload {
     world
         .cluster
         .replica(Plan.oneOf(world.cluster.ids(), random))
-        .ifPresent(
-            reader ->
-                reader.execute(
-                    0,
-                    () ->
-                        reader
-                            .cluster()
-                            .partition(receipt.partition())
-                            .awaitApplied(receipt.index(), timing.proposal())
-                            .thenRun(
-                                () ->
-                                    requirePosition(
-                                        reader.id(),
-                                        receipt.partition(),
-                                        position,
-                                        "has waited for index " + receipt.index()))));
+        .ifPresent(reader ->
+            reader.execute(
+                0,
+                () ->
+                    reader
+                        .cluster()
+                        .partition(receipt.partition())
+                        .awaitApplied(receipt.index(), timing.proposal())
+                        .thenRun(() ->
+                            requirePosition(
+                                reader.id(),
+                                receipt.partition(),
+                                position,
+                                "has waited for index " + receipt.index()))));
   }
 
   @Override
@@ -249,16 +245,14 @@ final class RaftWorkload implements Workload {
 
   private List<String> leaders(List<ReplicaId> cutOff) {
     return ledgers.keySet().stream()
-        .flatMap(
-            partition ->
-                cutOff.stream()
-                    .filter(
-                        id ->
-                            world
-                                .cluster
-                                .replica(id)
-                                .filter(it -> it.cluster().partition(partition).isUpToDateLeader())
-                                .isPresent()))
+        .flatMap(partition ->
+            cutOff.stream()
+                .filter(id ->
+                    world
+                        .cluster
+                        .replica(id)
+                        .filter(it -> it.cluster().partition(partition).isUpToDateLeader())
+                        .isPresent()))
         .map(id -> id + " still leads, although it is cut off")
         .toList();
   }
@@ -343,15 +337,14 @@ final class RaftWorkload implements Workload {
   private List<String> notReady(List<ReplicaId> ids) {
     return ids.stream()
         .filter(id -> world.cluster.replica(id).filter(SimulatedReplica::isReady).isEmpty())
-        .map(
-            id ->
-                id
-                    + " is not ready"
-                    + world
-                        .cluster
-                        .replica(id)
-                        .map(it -> ": " + Health.of(it.cluster(), true).reasons())
-                        .orElse(""))
+        .map(id ->
+            id
+                + " is not ready"
+                + world
+                    .cluster
+                    .replica(id)
+                    .map(it -> ": " + Health.of(it.cluster(), true).reasons())
+                    .orElse(""))
         .toList();
   }
 
@@ -381,11 +374,10 @@ final class RaftWorkload implements Workload {
 
   private List<String> lagging(List<ReplicaId> ids) {
     List<String> problems = new ArrayList<>();
-    ledgers.forEach(
-        (partition, ledger) ->
-            ids.stream()
-                .filter(id -> position(id, partition) < ledger.acknowledged())
-                .forEach(id -> problems.add(id + " does not catch up in " + partition)));
+    ledgers.forEach((partition, ledger) ->
+        ids.stream()
+            .filter(id -> position(id, partition) < ledger.acknowledged())
+            .forEach(id -> problems.add(id + " does not catch up in " + partition)));
     return problems;
   }
 

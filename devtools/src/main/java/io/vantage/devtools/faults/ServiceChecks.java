@@ -139,11 +139,10 @@ final class ServiceChecks {
 
   private static boolean lacksGroup(FlowRule rule, NetworkView view) {
     return rule.actions().stream()
-        .anyMatch(
-            action ->
-                action instanceof Action.ToGroup to
-                    && view.groups(rule.dpid()).stream()
-                        .noneMatch(entry -> entry.group().id() == to.group()));
+        .anyMatch(action ->
+            action instanceof Action.ToGroup to
+                && view.groups(rule.dpid()).stream()
+                    .noneMatch(entry -> entry.group().id() == to.group()));
   }
 
   private static Optional<String> difference(String what, Collection<?> real, Collection<?> shown) {

@@ -56,10 +56,8 @@ final class SimulatedHosts {
     this.switches = switches;
     this.random = random;
     this.locations = new ArrayList<>(switches);
-    switches.forEach(
-        sw ->
-            sw.tap(
-                PORT, bytes -> EthernetFrame.parse(bytes).ifPresent(frame -> onFrame(sw, frame))));
+    switches.forEach(sw ->
+        sw.tap(PORT, bytes -> EthernetFrame.parse(bytes).ifPresent(frame -> onFrame(sw, frame))));
   }
 
   /** Answers ARP requests and neighbour solicitations for the addresses of the hosts. */

@@ -71,10 +71,9 @@ final class SwitchRing {
         .filter(each -> each.cluster().local().equals(via) && controllers.containsKey(to))
         .findFirst()
         .map(relay -> switches.get((int) dpid.value() - 1).relay(to, relay.southbound()))
-        .orElseGet(
-            () ->
-                new CompletableFuture<Void>()
-                    .orTimeout(SwitchRelays.OPEN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        .orElseGet(() ->
+            new CompletableFuture<Void>()
+                .orTimeout(SwitchRelays.OPEN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   /** Returns a replica that relays a switch to its master. */

@@ -83,10 +83,9 @@ public record Mutation(String name, String description, List<Edit> edits) {
     List<Edit> edits =
         parts.stream()
             .skip(1)
-            .map(
-                part ->
-                    new Edit(
-                        part.lines().findFirst().orElseThrow(), lines(part, "-"), lines(part, "+")))
+            .map(part ->
+                new Edit(
+                    part.lines().findFirst().orElseThrow(), lines(part, "-"), lines(part, "+")))
             .toList();
     return new Mutation(name, parts.get(0).strip(), edits);
   }

@@ -62,12 +62,11 @@ class PageCommandsTest {
     assertThat(withSubcommands(Main.commandLine()))
         .filteredOn(command -> !command.getCommandSpec().usageMessage().hidden())
         .hasSizeGreaterThan(50)
-        .allSatisfy(
-            command ->
-                assertThat(command.getCommandSpec().usageMessage().description())
-                    .as(command.getCommandSpec().qualifiedName())
-                    .isNotEmpty()
-                    .satisfies(lines -> assertThat(lines[0]).endsWith(".")));
+        .allSatisfy(command ->
+            assertThat(command.getCommandSpec().usageMessage().description())
+                .as(command.getCommandSpec().qualifiedName())
+                .isNotEmpty()
+                .satisfies(lines -> assertThat(lines[0]).endsWith(".")));
   }
 
   private static Stream<CommandLine> withSubcommands(CommandLine command) {

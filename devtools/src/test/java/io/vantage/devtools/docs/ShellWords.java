@@ -42,14 +42,13 @@ final class ShellWords {
   private static String unquoted(String word) {
     return QUOTED
         .matcher(word)
-        .replaceAll(
-            part -> {
-              String inDoubleQuotes = part.group(2);
-              String text =
-                  inDoubleQuotes == null
-                      ? part.group(1) == null ? part.group(3) : part.group(1)
-                      : inDoubleQuotes.replaceAll("\\\\(.)", "$1");
-              return Matcher.quoteReplacement(text);
-            });
+        .replaceAll(part -> {
+          String inDoubleQuotes = part.group(2);
+          String text =
+              inDoubleQuotes == null
+                  ? part.group(1) == null ? part.group(3) : part.group(1)
+                  : inDoubleQuotes.replaceAll("\\\\(.)", "$1");
+          return Matcher.quoteReplacement(text);
+        });
   }
 }

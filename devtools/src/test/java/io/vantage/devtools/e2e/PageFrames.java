@@ -106,10 +106,10 @@ class PageFrames {
     double busy = after.busySeconds() - before.busySeconds();
     double ran = after.ranSeconds() - before.ranSeconds();
     return """
-          frame to frame   %s
-          work of a frame  %s
-          of 5 s the page's thread had work for %.2f s, and waited for a core for %.2f s of them
-        """
+      frame to frame   %s
+      work of a frame  %s
+      of 5 s the page's thread had work for %.2f s, and waited for a core for %.2f s of them
+    """
         .formatted(spread(frames.path("gaps")), spread(frames.path("work")), busy, busy - ran);
   }
 

@@ -94,13 +94,12 @@ class PagePictures {
       pings.stop();
       List<FlowRule> drops =
           Stream.of("tcp,tcp_dst=80", "tcp,tcp_dst=23", "udp,udp_dst=69")
-              .map(
-                  match ->
-                      FlowRule.on(new DatapathId(5))
-                          .table(0)
-                          .match(MatchText.parse(match))
-                          .owner("lab")
-                          .build())
+              .map(match ->
+                  FlowRule.on(new DatapathId(5))
+                      .table(0)
+                      .match(MatchText.parse(match))
+                      .owner("lab")
+                      .build())
               .toList();
       CommandLoad.addRules(cluster.clients().get(0), drops, Optional.empty());
       open(cluster, "tab=trace&trace=h1+h5+tcp/80");

@@ -63,12 +63,11 @@ class TablesTest {
         () -> {
           hosts.stream()
               .skip(1)
-              .map(
-                  host ->
-                      hosts
-                          .get(0)
-                          .ping(host.address(), Duration.ofSeconds(5))
-                          .exceptionally(late -> null))
+              .map(host ->
+                  hosts
+                      .get(0)
+                      .ping(host.address(), Duration.ofSeconds(5))
+                      .exceptionally(late -> null))
               .toList()
               .forEach(CompletableFuture::join);
           return cluster.api(0, TopologyApi.class).listHosts(Optional.empty()).size()

@@ -50,9 +50,8 @@ class FaultRunTest {
     List<FaultRun.Outcome> outcomes = List.of(live(everyKind()), live(2), live(3));
 
     assertThat(outcomes)
-        .allSatisfy(
-            outcome ->
-                assertThat(outcome.violations()).as("seed %d", outcome.plan().seed()).isEmpty());
+        .allSatisfy(outcome ->
+            assertThat(outcome.violations()).as("seed %d", outcome.plan().seed()).isEmpty());
     assertThat(outcomes.stream().flatMap(outcome -> outcome.history().stream()))
         .as("events that say what they affect")
         .noneMatch(event -> event.endsWith(" "));

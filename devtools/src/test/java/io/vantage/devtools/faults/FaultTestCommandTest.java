@@ -56,11 +56,10 @@ class FaultTestCommandTest {
   void shouldLogTheTimeOfTheSimulationAndTheMachine() throws Exception {
     try (Simulation simulation = new Simulation(1)) {
       String place =
-          simulation.run(
-              () -> {
-                simulation.sleep(Duration.ofMillis(1500));
-                return new LogPrefix().convert(new LoggingEvent());
-              });
+          simulation.run(() -> {
+            simulation.sleep(Duration.ofMillis(1500));
+            return new LogPrefix().convert(new LoggingEvent());
+          });
 
       assertThat(place).isEqualTo("    1.500 s  outside");
     }

@@ -200,11 +200,10 @@ final class Model {
     boolean admitsAt(int dpid, Header packet) {
       return first(
           lines.stream()
-              .filter(
-                  line ->
-                      !line.traffic.either
-                          || !line.traffic.src.orElseThrow().isHost()
-                          || line.traffic.src.orElseThrow().station.dpid() == dpid),
+              .filter(line ->
+                  !line.traffic.either
+                      || !line.traffic.src.orElseThrow().isHost()
+                      || line.traffic.src.orElseThrow().station.dpid() == dpid),
           packet);
     }
 

@@ -114,9 +114,8 @@ final class PolicyWorld {
     for (ReplicaId one : cluster.ids()) {
       cluster
           .ids()
-          .forEach(
-              other ->
-                  cluster.network().delay(one, other, Duration.ofMillis(random.nextInt(1, 15))));
+          .forEach(other ->
+              cluster.network().delay(one, other, Duration.ofMillis(random.nextInt(1, 15))));
     }
     for (int number = 1; number <= Model.SWITCHES; number++) {
       switches.add(createSwitch(number));
@@ -138,18 +137,16 @@ final class PolicyWorld {
             Witness.NONE);
     sw.setTimePerChange(Duration.ofNanos(pick(random, List.of(100_000, 1_000_000, 5_000_000))));
     // A packet can cause a rule with a timeout, so such a rule must not cause another packet.
-    sw.afterEachChange(
-        change -> {
-          if (!(change instanceof FlowMod mod && mod.rule().hasTimeout())) {
-            send();
-          }
-        });
+    sw.afterEachChange(change -> {
+      if (!(change instanceof FlowMod mod && mod.rule().hasTimeout())) {
+        send();
+      }
+    });
     IntStream.rangeClosed(1, PORTS)
         .forEach(port -> sw.tap(port, frame -> onOutput(dpid, port, frame)));
-    sw.onLoop(
-        frame -> {
-          throw new AssertionError("a frame loops");
-        });
+    sw.onLoop(frame -> {
+      throw new AssertionError("a frame loops");
+    });
     return sw;
   }
 
@@ -170,11 +167,9 @@ final class PolicyWorld {
     simulation.sleep(Duration.ofSeconds(3)); // until discovery has settled on all ports
     for (Station station : Model.STATIONS) {
       Stream.of(true, false)
-          .forEach(
-              v4 ->
-                  inject(
-                      station,
-                      Frames.announcement(station.mac(), station.address(v4), station.tag())));
+          .forEach(v4 ->
+              inject(
+                  station, Frames.announcement(station.mac(), station.address(v4), station.tag())));
     }
     if (!learns && simulation.random("multipath").nextBoolean()) {
       configure("forwarding", Map.of("multipath", false));
@@ -360,11 +355,10 @@ final class PolicyWorld {
   }
 
   private void inject(Station from, byte[] frame) {
-    time.execute(
-        () -> {
-          noteEntry(from.dpid(), frame);
-          switches.get(from.dpid() - 1).receive(from.port(), frame);
-        });
+    time.execute(() -> {
+      noteEntry(from.dpid(), frame);
+      switches.get(from.dpid() - 1).receive(from.port(), frame);
+    });
   }
 
   private Optional<Packet> seen(byte[] frame) {

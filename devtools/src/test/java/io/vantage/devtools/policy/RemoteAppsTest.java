@@ -270,11 +270,10 @@ class RemoteAppsTest {
 
   private void run(long seed, Consumer<Network> story) throws Exception {
     try (Simulation simulation = new Simulation(seed)) {
-      simulation.run(
-          () -> {
-            story.accept(new Network(simulation, directory));
-            return true;
-          });
+      simulation.run(() -> {
+        story.accept(new Network(simulation, directory));
+        return true;
+      });
     }
   }
 

@@ -67,9 +67,8 @@ record Verdict(
     }
     boolean isForAll = packet.header.to().isEmpty() && packet.header.audience() != Audience.SERVICE;
     return Model.STATIONS.stream()
-        .filter(
-            station ->
-                (isForAll || packet.addressed.contains(station)) && packet.takenBy(station) > 1)
+        .filter(station ->
+            (isForAll || packet.addressed.contains(station)) && packet.takenBy(station) > 1)
         .findFirst()
         .map(station -> "arrived twice at " + station);
   }

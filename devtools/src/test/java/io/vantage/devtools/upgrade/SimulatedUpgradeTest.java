@@ -129,17 +129,13 @@ class SimulatedUpgradeTest {
   private void inOldCluster(long seed, Runnable test) throws Exception {
     try (Simulation own = new Simulation(seed)) {
       simulation = own;
-      own.run(
-          () -> {
-            network = new SimulatedTransport(seed);
-            IDS.forEach(id -> ready.put(id, create(OLD)));
-            IDS.stream()
-                .map(id -> start(id, ready.get(id)))
-                .toList()
-                .forEach(CompletableFuture::join);
-            test.run();
-            return null;
-          });
+      own.run(() -> {
+        network = new SimulatedTransport(seed);
+        IDS.forEach(id -> ready.put(id, create(OLD)));
+        IDS.stream().map(id -> start(id, ready.get(id))).toList().forEach(CompletableFuture::join);
+        test.run();
+        return null;
+      });
     }
   }
 
@@ -181,16 +177,15 @@ class SimulatedUpgradeTest {
     var unused =
         Iterables.get(ready.values(), number % ready.size())
             .put(key)
-            .whenComplete(
-                (done, error) -> {
-                  long now = simulation.now();
-                  if (error == null) {
-                    acknowledged.add(key);
-                    longestPause = Math.max(longestPause, now - lastAnswer);
-                  }
-                  simulation.at(
-                      now + 20_000_000, () -> load(number + 1, error == null ? now : lastAnswer));
-                });
+            .whenComplete((done, error) -> {
+              long now = simulation.now();
+              if (error == null) {
+                acknowledged.add(key);
+                longestPause = Math.max(longestPause, now - lastAnswer);
+              }
+              simulation.at(
+                  now + 20_000_000, () -> load(number + 1, error == null ? now : lastAnswer));
+            });
   }
 
   private void requireEqualStates(int level) {

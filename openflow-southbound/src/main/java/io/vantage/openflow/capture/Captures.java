@@ -103,13 +103,12 @@ public final class Captures {
 
   synchronized void add(CapturedMessage message, boolean isRoutine) {
     endUnreadCaptures();
-    buffers.forEach(
-        (filter, buffer) -> {
-          if ((filter.withRoutine || !isRoutine)
-              && (filter.dpid.isEmpty() || filter.dpid.equals(message.dpid()))) {
-            buffer.add(message);
-          }
-        });
+    buffers.forEach((filter, buffer) -> {
+      if ((filter.withRoutine || !isRoutine)
+          && (filter.dpid.isEmpty() || filter.dpid.equals(message.dpid()))) {
+        buffer.add(message);
+      }
+    });
   }
 
   long epochMicros() {

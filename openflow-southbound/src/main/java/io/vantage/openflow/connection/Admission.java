@@ -58,11 +58,10 @@ final class Admission {
         new Deadline(next.channel.eventLoop(), MAX_SETUP_TIME, () -> done.complete(null));
     next.channel.closeFuture().addListener(closed -> done.complete(null));
     var unused =
-        done.thenRun(
-            () -> {
-              limit.cancel();
-              finished();
-            });
+        done.thenRun(() -> {
+          limit.cancel();
+          finished();
+        });
   }
 
   private synchronized void finished() {

@@ -85,13 +85,10 @@ final class ConnectedSwitches {
     }
     return existing
         .flowStatistics()
-        .thenCompose(
-            served ->
-                SwitchFingerprint.hasRules(served)
-                    ? newcomer
-                        .flowStatistics()
-                        .thenApply(listed -> !SwitchFingerprint.hasRules(listed))
-                    : CompletableFuture.completedFuture(false))
+        .thenCompose(served ->
+            SwitchFingerprint.hasRules(served)
+                ? newcomer.flowStatistics().thenApply(listed -> !SwitchFingerprint.hasRules(listed))
+                : CompletableFuture.completedFuture(false))
         .orTimeout(REPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .exceptionally(unknown -> false);
   }

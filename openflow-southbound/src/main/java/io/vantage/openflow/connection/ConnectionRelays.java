@@ -90,22 +90,20 @@ public final class ConnectionRelays implements SwitchRelays {
     CompletableFuture<Void> finished = new CompletableFuture<>();
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              incoming.remove(relay);
-              finished.complete(null);
-            });
+        .addListener(closed -> {
+          incoming.remove(relay);
+          finished.complete(null);
+        });
     Relay.OPEN
         .call(messaging, via, relay.id(), OPEN_TIMEOUT)
         .thenAccept(version -> server.serveRelayed(channel, version))
-        .whenComplete(
-            (done, error) -> {
-              if (error != null) {
-                incoming.remove(relay);
-                finished.completeExceptionally(error);
-                channel.unsafe().closeForcibly();
-              }
-            });
+        .whenComplete((done, error) -> {
+          if (error != null) {
+            incoming.remove(relay);
+            finished.completeExceptionally(error);
+            channel.unsafe().closeForcibly();
+          }
+        });
     return finished;
   }
 

@@ -116,12 +116,10 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
       // With TLS, the switch cannot send its hello before that handshake is over.
       SslHandler tls = context.pipeline().get(SslHandler.class);
       Future<?> isOpen = tls == null ? context.newSucceededFuture() : tls.handshakeFuture();
-      isOpen.addListener(
-          open -> {
-            var unused =
-                new Deadline(
-                    context.executor(), HELLO_DELAY, () -> sendHello(OpenFlowVersion.OF_1_3));
-          });
+      isOpen.addListener(open -> {
+        var unused =
+            new Deadline(context.executor(), HELLO_DELAY, () -> sendHello(OpenFlowVersion.OF_1_3));
+      });
     }
     super.channelActive(context);
   }
@@ -240,12 +238,11 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
             connection.header(MessageType.FEATURES_REQUEST),
             Setup::features)
         .thenCompose(this::describe)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null && !(failure.getCause() instanceof SwitchGoneException)) {
-                connection.reject("failed the handshake: " + failure.getMessage());
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null && !(failure.getCause() instanceof SwitchGoneException)) {
+            connection.reject("failed the handshake: " + failure.getMessage());
+          }
+        });
   }
 
   private CompletableFuture<Void> describe(Setup.Features features) {
@@ -266,20 +263,19 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
             .exceptionally(this::withoutDescription);
     return descriptions
         .thenCompose(known -> requestWithRetry(MultipartType.PORTS, PORTS_TIMEOUT_FACTOR))
-        .thenAccept(
-            found -> {
-              features.ports().forEach(this::addPort); // in OpenFlow 1.0
-              SwitchDescription description =
-                  Iterables.getFirst(descriptions.join(), SwitchDescription.UNKNOWN);
-              connection.incoming.reportsLiveness = reportsLiveness(description);
-              found.forEach(this::apply);
-              complete(
-                  features,
-                  withBridgeName(
-                      description,
-                      Iterables.concat(
-                          features.ports(), Lists.transform(found, Setup.PortStatus::port))));
-            });
+        .thenAccept(found -> {
+          features.ports().forEach(this::addPort); // in OpenFlow 1.0
+          SwitchDescription description =
+              Iterables.getFirst(descriptions.join(), SwitchDescription.UNKNOWN);
+          connection.incoming.reportsLiveness = reportsLiveness(description);
+          found.forEach(this::apply);
+          complete(
+              features,
+              withBridgeName(
+                  description,
+                  Iterables.concat(
+                      features.ports(), Lists.transform(found, Setup.PortStatus::port))));
+        });
   }
 
   /** Open vSwitch has set the flag OFPPS_LIVE since version 2.8. */
@@ -342,21 +338,18 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   private <T> void sendRequest(MultipartType<T> type, CompletableFuture<List<T>> result) {
     connection
         .statistics(type, dpid.orElseThrow())
-        .whenComplete(
-            (items, failure) -> {
-              Throwable cause = failure == null ? null : Throwables.getRootCause(failure);
-              if (cause == null) {
-                result.complete(items);
-              } else if (cause instanceof SwitchGoneException) {
-                result.completeExceptionally(cause);
-              } else if (!(cause instanceof TimeoutException)) {
-                connection.warn(
-                    "{} sent no valid multipart reply of type {}: {}",
-                    type.number(),
-                    cause.toString());
-                result.complete(List.of());
-              }
-            });
+        .whenComplete((items, failure) -> {
+          Throwable cause = failure == null ? null : Throwables.getRootCause(failure);
+          if (cause == null) {
+            result.complete(items);
+          } else if (cause instanceof SwitchGoneException) {
+            result.completeExceptionally(cause);
+          } else if (!(cause instanceof TimeoutException)) {
+            connection.warn(
+                "{} sent no valid multipart reply of type {}: {}", type.number(), cause.toString());
+            result.complete(List.of());
+          }
+        });
   }
 
   private void apply(Setup.PortStatus status) {

@@ -190,9 +190,8 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
       Relay sentOver = relay;
       relay
           .send(bytes)
-          .whenComplete(
-              (accepted, error) ->
-                  channel.eventLoop().execute(() -> forwarded(sentOver, error == null)));
+          .whenComplete((accepted, error) ->
+              channel.eventLoop().execute(() -> forwarded(sentOver, error == null)));
     }
     channel.config().setAutoRead(buffered.size() < MAX_BYTES);
   }
@@ -217,23 +216,22 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     CompletableFuture<Rpc.Empty> response = new CompletableFuture<>();
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              if (stopped || !from.equals(relay)) {
-                response.completeExceptionally(new IOException("the relay has ended"));
-                return;
-              }
-              if (bytes.length == 0) {
-                response.complete(Rpc.EMPTY);
-                stopRelaying();
-                return;
-              }
-              channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
-              roomForMore = response;
-              if (channel.isWritable()) {
-                roomForMore.complete(Rpc.EMPTY);
-              }
-            });
+        .execute(() -> {
+          if (stopped || !from.equals(relay)) {
+            response.completeExceptionally(new IOException("the relay has ended"));
+            return;
+          }
+          if (bytes.length == 0) {
+            response.complete(Rpc.EMPTY);
+            stopRelaying();
+            return;
+          }
+          channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
+          roomForMore = response;
+          if (channel.isWritable()) {
+            roomForMore.complete(Rpc.EMPTY);
+          }
+        });
     return response;
   }
 

@@ -264,12 +264,11 @@ final class Transactions {
   /** Implements {@link SwitchChannel#distrustBarriers}. */
   void distrustBarriers() {
     ignoresBarriers = true;
-    pending.forEach(
-        (xid, request) -> {
-          if (request instanceof Batch batch) {
-            confirmByGetConfig(xid, batch);
-          }
-        });
+    pending.forEach((xid, request) -> {
+      if (request instanceof Batch batch) {
+        confirmByGetConfig(xid, batch);
+      }
+    });
   }
 
   /**
@@ -284,12 +283,11 @@ final class Transactions {
                     MessageType.write(batch.version, MessageType.GET_CONFIG_REQUEST, xid, out),
                 reply -> true)
             .exceptionally(failure -> failure instanceof SwitchRefusedException)
-            .thenAccept(
-                answered -> {
-                  if (answered && remove(barrier).isPresent()) {
-                    batch.confirm();
-                  }
-                });
+            .thenAccept(answered -> {
+              if (answered && remove(barrier).isPresent()) {
+                batch.confirm();
+              }
+            });
   }
 
   /**

@@ -100,13 +100,12 @@ final class FlapDamping {
   private boolean hasStableDetour(Link link) {
     Topology topology = view.topology();
     Traverser<DatapathId> overStableLinks =
-        Traverser.forGraph(
-            dpid ->
-                topology.linksFrom(dpid).stream()
-                    .filter(other -> !flaps(other))
-                    .map(other -> other.to().dpid())
-                    .filter(topology.connected()::contains)
-                    .toList());
+        Traverser.forGraph(dpid ->
+            topology.linksFrom(dpid).stream()
+                .filter(other -> !flaps(other))
+                .map(other -> other.to().dpid())
+                .filter(topology.connected()::contains)
+                .toList());
     return Iterables.contains(overStableLinks.breadthFirst(link.from().dpid()), link.to().dpid());
   }
 

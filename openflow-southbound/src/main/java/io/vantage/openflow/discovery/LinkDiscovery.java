@@ -198,13 +198,12 @@ public final class LinkDiscovery implements DiscoveredPorts {
       }
       network
           .submit(new NetworkCommand.InitializeConfiguration(KEY, candidate))
-          .whenComplete(
-              (receipt, error) -> {
-                proposing.set(false);
-                if (error != null) {
-                  LOG.warn("Could not store the link discovery key: {}", error.toString());
-                }
-              });
+          .whenComplete((receipt, error) -> {
+            proposing.set(false);
+            if (error != null) {
+              LOG.warn("Could not store the link discovery key: {}", error.toString());
+            }
+          });
     }
     return key.map(known -> codecs.computeIfAbsent(known, ProbeCodec::new));
   }

@@ -124,9 +124,8 @@ final class LinkMeter {
     }
     probe
         .timing()
-        .ifPresent(
-            timing ->
-                samples.timer.arrived(probe, timing, nowMicros).ifPresent(samples.latencies::add));
+        .ifPresent(timing ->
+            samples.timer.arrived(probe, timing, nowMicros).ifPresent(samples.latencies::add));
   }
 
   /** Ends a round of probes, and commits what has changed. */

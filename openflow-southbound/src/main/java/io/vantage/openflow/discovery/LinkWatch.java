@@ -204,13 +204,12 @@ final class LinkWatch {
           .channel()
           .portStatistics()
           .exceptionally(unknown -> List.of())
-          .thenApply(
-              all ->
-                  all.stream()
-                      .filter(each -> each.port() == link.to().port())
-                      .map(PortCounters::receivedPackets)
-                      .findAny()
-                      .orElse(-1L));
+          .thenApply(all ->
+              all.stream()
+                  .filter(each -> each.port() == link.to().port())
+                  .map(PortCounters::receivedPackets)
+                  .findAny()
+                  .orElse(-1L));
     }
 
     private void requestProbes(List<CompletableFuture<Void>> requested) {

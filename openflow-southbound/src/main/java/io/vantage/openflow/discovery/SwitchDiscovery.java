@@ -291,18 +291,17 @@ public final class SwitchDiscovery {
    */
   CompletableFuture<Boolean> probeNow(int port) {
     CompletableFuture<Boolean> sent = new CompletableFuture<>();
-    context.run(
-        () -> {
-          List<SwitchMessage> probes = probes(port, ALL_KINDS);
-          if (probes.isEmpty() || context.channel().isCongested()) {
-            sent.complete(false);
-          } else {
-            context.whenDone(
-                context.channel().sendAndConfirm(probes),
-                errors -> sent.complete(errors.isEmpty() && ports.containsKey(port)),
-                error -> sent.complete(false));
-          }
-        });
+    context.run(() -> {
+      List<SwitchMessage> probes = probes(port, ALL_KINDS);
+      if (probes.isEmpty() || context.channel().isCongested()) {
+        sent.complete(false);
+      } else {
+        context.whenDone(
+            context.channel().sendAndConfirm(probes),
+            errors -> sent.complete(errors.isEmpty() && ports.containsKey(port)),
+            error -> sent.complete(false));
+      }
+    });
     return sent;
   }
 
@@ -366,10 +365,9 @@ public final class SwitchDiscovery {
   private boolean needsLargerMtu(ConnectPoint port) {
     NetworkView view = context.network().view();
     return topology().portAndNeighbours(port).stream()
-            .flatMap(
-                end ->
-                    Stream.ofNullable(
-                        LinkMeasurement.endingAt(end.dpid(), view).get(new Link(port, end))))
+            .flatMap(end ->
+                Stream.ofNullable(
+                    LinkMeasurement.endingAt(end.dpid(), view).get(new Link(port, end))))
             .anyMatch(measured -> !measured.fitsTwoTags())
         && topology().hasTaggedHosts();
   }

@@ -75,12 +75,11 @@ final class BarrierMonitor {
 
   /** Checks the unconfirmed batches against the rules that the switch has just listed. */
   void listed(Map<FlowKey, FlowRule> rules) {
-    unconfirmed.forEach(
-        (number, last) -> {
-          if (last instanceof FlowMod mod && isInEffect(mod, rules.get(mod.rule().key()))) {
-            context.pacer().after(GRACE_PERIOD, context, () -> distrustIfUnconfirmed(number));
-          }
-        });
+    unconfirmed.forEach((number, last) -> {
+      if (last instanceof FlowMod mod && isInEffect(mod, rules.get(mod.rule().key()))) {
+        context.pacer().after(GRACE_PERIOD, context, () -> distrustIfUnconfirmed(number));
+      }
+    });
   }
 
   private static boolean isInEffect(FlowMod mod, FlowRule installed) {

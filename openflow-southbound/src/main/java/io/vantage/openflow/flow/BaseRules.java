@@ -75,14 +75,12 @@ public final class BaseRules {
    */
   public static List<FlowRule> missing(NetworkView view, List<FlowRule> rules) {
     List<FlowRule> missing = new ArrayList<>(rules);
-    missing.removeIf(
-        rule ->
-            view.flow(rule.key())
-                .filter(
-                    e ->
-                        (e.rule().equals(rule) || overridesTableMiss(e))
-                            && e.state() != FlowState.PENDING_REMOVE)
-                .isPresent());
+    missing.removeIf(rule ->
+        view.flow(rule.key())
+            .filter(e ->
+                (e.rule().equals(rule) || overridesTableMiss(e))
+                    && e.state() != FlowState.PENDING_REMOVE)
+            .isPresent());
     return missing;
   }
 

@@ -245,11 +245,10 @@ final class FlowLedger {
         due.stream().flatMap(each -> each.needs().stream()).collect(toSet());
     List<Resource> next =
         due.stream()
-            .filter(
-                each ->
-                    removed
-                        ? !referenced.contains(each.key())
-                        : Collections.disjoint(each.needs(), keys))
+            .filter(each ->
+                removed
+                    ? !referenced.contains(each.key())
+                    : Collections.disjoint(each.needs(), keys))
             .toList();
     // If none is ready, the groups refer to each other in a cycle, which the switch will refuse.
     return (next.isEmpty() ? due : next).stream().limit(max).map(this::change).toList();

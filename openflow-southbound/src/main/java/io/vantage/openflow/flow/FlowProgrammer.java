@@ -388,9 +388,8 @@ public final class FlowProgrammer {
         key instanceof FlowKey rule ? view.flow(rule) : change.entry();
     boolean isKnown =
         current
-            .filter(
-                stored ->
-                    stored.state() == report.state() && stored.reason().equals(report.reason()))
+            .filter(stored ->
+                stored.state() == report.state() && stored.reason().equals(report.reason()))
             .isPresent();
     if (!isKnown || outbox.contains(key)) {
       outbox.put(report);

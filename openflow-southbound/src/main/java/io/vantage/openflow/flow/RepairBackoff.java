@@ -82,15 +82,14 @@ final class RepairBackoff {
    * @param compared returns whether a key was part of the comparison
    */
   void decay(Predicate<DesiredKey> compared) {
-    repairs.forEach(
-        (key, history) -> {
-          if (!history.lost
-              && compared.test(key)
-              && millisSince(history.stableSince) >= STABLE_MILLIS) {
-            history.stableSince = clock.millis();
-            history.steps--;
-          }
-        });
+    repairs.forEach((key, history) -> {
+      if (!history.lost
+          && compared.test(key)
+          && millisSince(history.stableSince) >= STABLE_MILLIS) {
+        history.stableSince = clock.millis();
+        history.steps--;
+      }
+    });
     repairs.values().removeIf(history -> history.steps <= 0 && !history.lost);
   }
 

@@ -121,12 +121,11 @@ final class TableComparison {
         programmer.reportFound(key, entry);
       }
     }
-    onSwitch.forEach(
-        (key, rule) -> {
-          if (Cookies.isReplicated(rule.cookie()) && ledger.isUnchangedSince(key, since)) {
-            unwanted.add(key);
-          }
-        });
+    onSwitch.forEach((key, rule) -> {
+      if (Cookies.isReplicated(rule.cookie()) && ledger.isUnchangedSince(key, since)) {
+        unwanted.add(key);
+      }
+    });
     // An unwanted rule may be a missing rule that the switch has stored in a different form.
     if (unwanted.isEmpty()) {
       missing.forEach(

@@ -164,12 +164,11 @@ public final class GatewaySwitch {
     masterships++;
     tables = Optional.empty();
     earlyEvents.clear();
-    attached.ifPresent(
-        last -> {
-          Runnable end = () -> detach(last, "the switch gets another master");
-          context.whenDone(last.answered, done -> end.run(), error -> end.run());
-          context.after(HAND_OVER_TIMEOUT, end);
-        });
+    attached.ifPresent(last -> {
+      Runnable end = () -> detach(last, "the switch gets another master");
+      context.whenDone(last.answered, done -> end.run(), error -> end.run());
+      context.after(HAND_OVER_TIMEOUT, end);
+    });
   }
 
   /** Called when the connection to the switch has ended. */
@@ -186,38 +185,35 @@ public final class GatewaySwitch {
 
   /** Makes a client the receiver of the switch's messages, in place of an earlier one. */
   public void attach(Client client) {
-    context.run(
-        () -> {
-          if (tables.isEmpty()) {
-            client.end(false, "this replica is not the master");
-            return;
-          }
-          attached.ifPresent(earlier -> detach(earlier, "another gateway has attached"));
-          attached = Optional.of(new Attachment(client, tables.get()));
-          ByteBuf hello = Unpooled.buffer();
-          MessageType.write(context.channel().version(), MessageType.HELLO, 0, hello);
-          client.replies(0, ByteBufUtil.getBytes(hello));
-          earlyEvents.forEach(this::onEvent);
-          earlyEvents.clear();
-        });
+    context.run(() -> {
+      if (tables.isEmpty()) {
+        client.end(false, "this replica is not the master");
+        return;
+      }
+      attached.ifPresent(earlier -> detach(earlier, "another gateway has attached"));
+      attached = Optional.of(new Attachment(client, tables.get()));
+      ByteBuf hello = Unpooled.buffer();
+      MessageType.write(context.channel().version(), MessageType.HELLO, 0, hello);
+      client.replies(0, ByteBufUtil.getBytes(hello));
+      earlyEvents.forEach(this::onEvent);
+      earlyEvents.clear();
+    });
   }
 
   /**
    * Sends whole OpenFlow messages to the switch, unless the client has ended or is about to end.
    */
   public void send(Client client, byte[] batch) {
-    context.run(
-        () ->
-            attached
-                .filter(each -> each.client == client && tables.equals(Optional.of(each.tables)))
-                .ifPresent(
-                    each -> {
-                      try {
-                        forward(each, MessageType.split(batch));
-                      } catch (MalformedMessageException e) {
-                        detach(each, "the batch is not OpenFlow: " + e.getMessage());
-                      }
-                    }));
+    context.run(() ->
+        attached
+            .filter(each -> each.client == client && tables.equals(Optional.of(each.tables)))
+            .ifPresent(each -> {
+              try {
+                forward(each, MessageType.split(batch));
+              } catch (MalformedMessageException e) {
+                detach(each, "the batch is not OpenFlow: " + e.getMessage());
+              }
+            }));
   }
 
   private void forward(Attachment from, List<byte[]> messages) {

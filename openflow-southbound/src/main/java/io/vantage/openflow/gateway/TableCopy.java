@@ -149,13 +149,12 @@ final class TableCopy {
     writes =
         writes
             .thenComposeAsync(done -> save(checkpoint), context.channel().eventLoop())
-            .thenRun(
-                () ->
-                    checkState(
-                        view.state(key(HEAD))
-                            .filter(head -> head.value().startsWith(checkpoint.id))
-                            .isPresent(),
-                        "another master has replaced the copy"));
+            .thenRun(() ->
+                checkState(
+                    view.state(key(HEAD))
+                        .filter(head -> head.value().startsWith(checkpoint.id))
+                        .isPresent(),
+                    "another master has replaced the copy"));
     return writes;
   }
 
@@ -166,16 +165,12 @@ final class TableCopy {
         Optional.ofNullable(old.remove(HEAD)).map(StateEntry::version).orElse(PutState.ABSENT);
     return save(next)
         .thenCompose(saved -> put(HEAD, next.id + " " + String.join(" ", marks), headVersion))
-        .thenRun(
-            () ->
-                old.values()
-                    .forEach(
-                        chunk ->
-                            context.commit(
-                                new NetworkCommand.RemoveState(
-                                    view.partitionOf(chunk.key()),
-                                    chunk.key(),
-                                    PutState.ANY_VERSION))));
+        .thenRun(() ->
+            old.values()
+                .forEach(chunk ->
+                    context.commit(
+                        new NetworkCommand.RemoveState(
+                            view.partitionOf(chunk.key()), chunk.key(), PutState.ANY_VERSION))));
   }
 
   /** Writes the chunks one after the other, so that a crash leaves no gap. */

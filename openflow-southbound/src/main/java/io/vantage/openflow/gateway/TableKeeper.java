@@ -63,13 +63,12 @@ final class TableKeeper {
    */
   CompletableFuture<Void> prepare() {
     return read()
-        .thenCompose(
-            replies -> {
-              List<ByteBuf> rules = replies.stream().filter(TableDump::listsRules).toList();
-              boolean needsRefill = additions(rules).isEmpty() || isRefillUnfinished();
-              return send(deletionsOfOwnRules(replies))
-                  .thenCompose(done -> needsRefill ? refill() : completedFuture(null));
-            });
+        .thenCompose(replies -> {
+          List<ByteBuf> rules = replies.stream().filter(TableDump::listsRules).toList();
+          boolean needsRefill = additions(rules).isEmpty() || isRefillUnfinished();
+          return send(deletionsOfOwnRules(replies))
+              .thenCompose(done -> needsRefill ? refill() : completedFuture(null));
+        });
   }
 
   /** Returns whether the switch may have only a part of the copy, because its master has failed. */
@@ -99,15 +98,12 @@ final class TableKeeper {
     for (List<byte[]> part : Lists.partition(messages, MESSAGES_PER_EXCHANGE)) {
       sent =
           sent.thenCompose(done -> context.channel().exchange(part))
-              .thenAccept(
-                  errors -> {
-                    if (!errors.isEmpty()) {
-                      LOG.warn(
-                          "Switch {} has refused {} stored messages",
-                          context.dpid(),
-                          errors.size());
-                    }
-                  });
+              .thenAccept(errors -> {
+                if (!errors.isEmpty()) {
+                  LOG.warn(
+                      "Switch {} has refused {} stored messages", context.dpid(), errors.size());
+                }
+              });
     }
     return sent;
   }
@@ -138,15 +134,14 @@ final class TableKeeper {
       startCheckpoint();
     }
     stored = stored.thenComposeAsync(done -> copy.flush(), context.channel().eventLoop());
-    return stored.exceptionallyCompose(
-        error -> {
-          if (!context.isMaster() || attempt == MAX_ATTEMPTS) {
-            return CompletableFuture.failedFuture(error);
-          }
-          CompletableFuture<Void> pause = new CompletableFuture<>();
-          context.after(RETRY_DELAY.multipliedBy(attempt), () -> pause.complete(null));
-          return pause.thenCompose(done -> store(attempt + 1));
-        });
+    return stored.exceptionallyCompose(error -> {
+      if (!context.isMaster() || attempt == MAX_ATTEMPTS) {
+        return CompletableFuture.failedFuture(error);
+      }
+      CompletableFuture<Void> pause = new CompletableFuture<>();
+      context.after(RETRY_DELAY.multipliedBy(attempt), () -> pause.complete(null));
+      return pause.thenCompose(done -> store(attempt + 1));
+    });
   }
 
   /** Starts the periodic checkpoint. */
@@ -163,13 +158,12 @@ final class TableKeeper {
     needsCheckpoint = false;
     stored =
         read()
-            .thenCompose(
-                replies -> {
-                  List<byte[]> entries = additions(replies);
-                  intervalsToSkip = entries.size() / ENTRIES_PER_INTERVAL;
-                  copy.checkpoint(entries, marks());
-                  return copy.flush();
-                });
+            .thenCompose(replies -> {
+              List<byte[]> entries = additions(replies);
+              intervalsToSkip = entries.size() / ENTRIES_PER_INTERVAL;
+              copy.checkpoint(entries, marks());
+              return copy.flush();
+            });
     context.whenDone(
         stored,
         done -> {},
@@ -187,17 +181,16 @@ final class TableKeeper {
     return context
         .channel()
         .exchange(TableDump.requests(context.channel().version()))
-        .thenApply(
-            answers -> {
-              List<ByteBuf> replies =
-                  answers.stream()
-                      .map(answer -> ProbeWindow.withoutProbeRule(answer.message()))
-                      .toList();
-              checkState(
-                  replies.stream().anyMatch(TableDump::listsRules),
-                  "the switch does not list its rules");
-              return replies;
-            });
+        .thenApply(answers -> {
+          List<ByteBuf> replies =
+              answers.stream()
+                  .map(answer -> ProbeWindow.withoutProbeRule(answer.message()))
+                  .toList();
+          checkState(
+              replies.stream().anyMatch(TableDump::listsRules),
+              "the switch does not list its rules");
+          return replies;
+        });
   }
 
   private static List<byte[]> additions(List<ByteBuf> replies) {

@@ -120,9 +120,8 @@ public final class DuplicateDpids {
         ? completedFuture(channel.address())
         : ADDRESS
             .call(cluster.messaging(), relay.get(), channel.dpid(), TIMEOUT)
-            .handle(
-                (address, error) ->
-                    error != null || address.isEmpty() ? channel.address() : address);
+            .handle((address, error) ->
+                error != null || address.isEmpty() ? channel.address() : address);
   }
 
   /** Returns how long to keep the next refused switch with this datapath ID waiting. */
@@ -164,12 +163,11 @@ public final class DuplicateDpids {
   }
 
   private void repeat() {
-    alarms.forEach(
-        (dpid, alarm) -> {
-          if (alarm.openConnections.get() > 0) {
-            broadcast(dpid, renew(dpid));
-          }
-        });
+    alarms.forEach((dpid, alarm) -> {
+      if (alarm.openConnections.get() > 0) {
+        broadcast(dpid, renew(dpid));
+      }
+    });
     alarms.values().removeIf(alarm -> alarm.untilMillis < clock.millis());
   }
 

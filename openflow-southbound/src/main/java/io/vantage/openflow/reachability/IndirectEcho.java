@@ -53,10 +53,8 @@ public final class IndirectEcho {
             channels
                 .apply(dpid)
                 .map(channel -> channel.echo().thenApply(roundTrip -> Rpc.EMPTY))
-                .orElseGet(
-                    () ->
-                        CompletableFuture.failedFuture(
-                            new SwitchGoneException("not connected here"))));
+                .orElseGet(() ->
+                    CompletableFuture.failedFuture(new SwitchGoneException("not connected here"))));
   }
 
   /** Watches an echo request that has just been sent. */

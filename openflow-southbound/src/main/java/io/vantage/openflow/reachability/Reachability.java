@@ -219,10 +219,9 @@ public final class Reachability {
 
   private SortedMap<ReplicaId, ConnectionInfo> connections(DatapathId dpid) {
     SortedMap<ReplicaId, ConnectionInfo> connections = new TreeMap<>();
-    connectionsByReplica.forEach(
-        (replica, switches) ->
-            Optional.ofNullable(switches.get(dpid))
-                .ifPresent(connection -> connections.put(replica, connection)));
+    connectionsByReplica.forEach((replica, switches) ->
+        Optional.ofNullable(switches.get(dpid))
+            .ifPresent(connection -> connections.put(replica, connection)));
     return connections;
   }
 
@@ -294,11 +293,9 @@ public final class Reachability {
   private CompletableFuture<Rpc.Empty> receivedRtts(ReplicaId from, SwitchRtts rtts) {
     Map<DatapathId, ConnectionInfo> known = connectionsByReplica.get(from);
     if (known != null) {
-      rtts.nanos.forEach(
-          (dpid, nanos) ->
-              known.computeIfPresent(
-                  dpid,
-                  (id, old) -> old.isMeasured() ? new ConnectionInfo(nanos, old.relayed) : old));
+      rtts.nanos.forEach((dpid, nanos) ->
+          known.computeIfPresent(
+              dpid, (id, old) -> old.isMeasured() ? new ConnectionInfo(nanos, old.relayed) : old));
     }
     return Rpc.acknowledge();
   }
@@ -403,16 +400,15 @@ public final class Reachability {
         onChange.accept(dpid);
       }
     }
-    report.changed.forEach(
-        (dpid, connection) -> {
-          ConnectionInfo before = known.put(dpid, connection);
-          if (before == null || !before.withoutRtt().equals(connection.withoutRtt())) {
-            onChange.accept(dpid);
-          }
-          if (before == null) {
-            connectedElsewhere.accept(dpid);
-          }
-        });
+    report.changed.forEach((dpid, connection) -> {
+      ConnectionInfo before = known.put(dpid, connection);
+      if (before == null || !before.withoutRtt().equals(connection.withoutRtt())) {
+        onChange.accept(dpid);
+      }
+      if (before == null) {
+        connectedElsewhere.accept(dpid);
+      }
+    });
     return true;
   }
 }

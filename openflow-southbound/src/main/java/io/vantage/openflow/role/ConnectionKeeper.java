@@ -164,11 +164,10 @@ public final class ConnectionKeeper {
     return channels
         .apply(id)
         .map(SwitchChannel::isRelayed)
-        .orElseGet(
-            () ->
-                mastership.ownLeadership(id).isPresent()
-                    && (network.view().topology().connected().contains(id)
-                        || !reachability.live(id).isEmpty()));
+        .orElseGet(() ->
+            mastership.ownLeadership(id).isPresent()
+                && (network.view().topology().connected().contains(id)
+                    || !reachability.live(id).isEmpty()));
   }
 
   /** Makes the next sweep check a switch. */
@@ -270,16 +269,15 @@ public final class ConnectionKeeper {
       relays
           .get()
           .open(id, relay.get())
-          .whenComplete(
-              (done, error) -> {
-                LOG.debug("Relay of switch {} through {} ended: {}", id, relay.get(), error);
-                timers.after(
-                    pause,
-                    () -> {
-                      attempts.waiting = false;
-                      ensureConnected(id);
-                    });
-              });
+          .whenComplete((done, error) -> {
+            LOG.debug("Relay of switch {} through {} ended: {}", id, relay.get(), error);
+            timers.after(
+                pause,
+                () -> {
+                  attempts.waiting = false;
+                  ensureConnected(id);
+                });
+          });
     }
     return attempts.backoff.failures() <= MAX_FAILURES;
   }
@@ -297,11 +295,10 @@ public final class ConnectionKeeper {
     return reachability.live(id).stream()
         .min(
             comparing((ReplicaId from) -> !from.equals(local) && previous.equals(Optional.of(from)))
-                .thenComparing(
-                    from ->
-                        from.equals(local)
-                            ? Duration.ZERO
-                            : roundTrips.getOrDefault(from, UNKNOWN_RTT)));
+                .thenComparing(from ->
+                    from.equals(local)
+                        ? Duration.ZERO
+                        : roundTrips.getOrDefault(from, UNKNOWN_RTT)));
   }
 
   private void considerMove(

@@ -225,11 +225,10 @@ public final class RoleKeeper {
     // not the role request. A slow switch answers neither.
     CompletableFuture<?> barrier = context.channel().sendAndConfirm(List.of());
     CompletableFuture<Boolean> ignored =
-        reply.handle(
-            (any, error) ->
-                error instanceof TimeoutException
-                    && barrier.isDone()
-                    && !barrier.isCompletedExceptionally());
+        reply.handle((any, error) ->
+            error instanceof TimeoutException
+                && barrier.isDone()
+                && !barrier.isCompletedExceptionally());
     context.whenDone(
         ignored,
         isIgnored -> {

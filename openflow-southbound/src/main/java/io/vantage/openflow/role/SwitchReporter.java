@@ -94,11 +94,10 @@ public final class SwitchReporter {
   private void checkSoon() {
     if (!checkScheduled) {
       checkScheduled = true;
-      context.run(
-          () -> {
-            checkScheduled = false;
-            check();
-          });
+      context.run(() -> {
+        checkScheduled = false;
+        check();
+      });
     }
   }
 
@@ -151,9 +150,8 @@ public final class SwitchReporter {
   private List<NetworkCommand> leftoversOfOldPorts(Topology topology) {
     List<NetworkCommand> removals = new ArrayList<>();
     topology.linksTo(sw.id()).stream()
-        .filter(
-            link ->
-                !ports.containsKey(link.to().port()) || isReplaced(topology.ports().get(link.to())))
+        .filter(link ->
+            !ports.containsKey(link.to().port()) || isReplaced(topology.ports().get(link.to())))
         .forEach(link -> removals.add(new NetworkCommand.RemoveLink(link)));
     topology.portsOf(sw.id()).stream()
         .filter(this::isReplaced)

@@ -43,11 +43,10 @@ public class SwitchLoop {
    */
   void run(Runnable task, Runnable done) {
     try {
-      thread.execute(
-          () -> {
-            guarded(task);
-            done.run();
-          });
+      thread.execute(() -> {
+        guarded(task);
+        done.run();
+      });
     } catch (RejectedExecutionException stopped) {
       done.run();
     }
@@ -74,16 +73,14 @@ public class SwitchLoop {
   public <T> void whenDone(
       CompletionStage<T> stage, Consumer<T> succeeded, Consumer<Throwable> failed) {
     var unused =
-        stage.whenComplete(
-            (value, error) ->
-                run(
-                    () -> {
-                      if (error == null) {
-                        succeeded.accept(value);
-                      } else {
-                        failed.accept(Throwables.getRootCause(error));
-                      }
-                    }));
+        stage.whenComplete((value, error) ->
+            run(() -> {
+              if (error == null) {
+                succeeded.accept(value);
+              } else {
+                failed.accept(Throwables.getRootCause(error));
+              }
+            }));
   }
 
   /** Drops everything that has not run yet. */

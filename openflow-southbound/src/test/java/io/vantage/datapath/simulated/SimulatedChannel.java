@@ -113,14 +113,13 @@ public final class SimulatedChannel extends PlainChannel {
       return answer;
     }
     CompletableFuture<T> late = new CompletableFuture<>();
-    answer.whenComplete(
-        (value, error) -> {
-          if (error == null) {
-            loop.schedule(() -> late.complete(value), delay.toNanos(), TimeUnit.NANOSECONDS);
-          } else {
-            late.completeExceptionally(error);
-          }
-        });
+    answer.whenComplete((value, error) -> {
+      if (error == null) {
+        loop.schedule(() -> late.complete(value), delay.toNanos(), TimeUnit.NANOSECONDS);
+      } else {
+        late.completeExceptionally(error);
+      }
+    });
     return late;
   }
 

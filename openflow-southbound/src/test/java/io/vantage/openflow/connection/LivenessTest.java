@@ -76,17 +76,16 @@ class LivenessTest extends ServerTest {
       listener.connected();
       String packet = RawSwitch.packetIn13("", "00".repeat(60));
       Thread packets =
-          new Thread(
-              () -> {
-                try {
-                  while (true) {
-                    peer.send(4, type, 1, packet);
-                    java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
-                  }
-                } catch (java.io.IOException closed) {
-                  Thread.currentThread().interrupt();
-                }
-              });
+          new Thread(() -> {
+            try {
+              while (true) {
+                peer.send(4, type, 1, packet);
+                java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
+              }
+            } catch (java.io.IOException closed) {
+              Thread.currentThread().interrupt();
+            }
+          });
       packets.setDaemon(true);
       packets.start();
       assertThat(listener.next().what()).isEqualTo("disconnected");
@@ -100,17 +99,16 @@ class LivenessTest extends ServerTest {
       listener.connected();
       peer.raw((byte) 4, (byte) 10, (byte) 0xff, (byte) 0xff);
       Thread trickle =
-          new Thread(
-              () -> {
-                try {
-                  while (true) {
-                    peer.raw((byte) 0);
-                    java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
-                  }
-                } catch (java.io.IOException closed) {
-                  Thread.currentThread().interrupt();
-                }
-              });
+          new Thread(() -> {
+            try {
+              while (true) {
+                peer.raw((byte) 0);
+                java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
+              }
+            } catch (java.io.IOException closed) {
+              Thread.currentThread().interrupt();
+            }
+          });
       trickle.setDaemon(true);
       trickle.start();
       assertThat(listener.next().what()).isEqualTo("disconnected");

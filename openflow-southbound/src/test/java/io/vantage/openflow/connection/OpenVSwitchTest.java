@@ -294,9 +294,8 @@ class OpenVSwitchTest {
 
   private PacketIn awaitPacket(byte[] frame) {
     org.awaitility.Awaitility.await()
-        .until(
-            () ->
-                listener.packets.stream().anyMatch(p -> java.util.Arrays.equals(p.data(), frame)));
+        .until(() ->
+            listener.packets.stream().anyMatch(p -> java.util.Arrays.equals(p.data(), frame)));
     return listener.packets.stream()
         .filter(p -> java.util.Arrays.equals(p.data(), frame))
         .findFirst()

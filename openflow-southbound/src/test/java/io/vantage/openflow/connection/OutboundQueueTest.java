@@ -164,17 +164,16 @@ class OutboundQueueTest extends ServerTest {
       AtomicBoolean stop = new AtomicBoolean();
       AtomicInteger sent = new AtomicInteger();
       Thread flood =
-          new Thread(
-              () -> {
-                try {
-                  while (!stop.get()) {
-                    peer.raw(many.array());
-                    sent.addAndGet(1_000);
-                  }
-                } catch (IOException e) {
-                  stop.set(true);
-                }
-              });
+          new Thread(() -> {
+            try {
+              while (!stop.get()) {
+                peer.raw(many.array());
+                sent.addAndGet(1_000);
+              }
+            } catch (IOException e) {
+              stop.set(true);
+            }
+          });
       flood.start();
       awaitStandstill(sent);
       assertThat(refused.get()).as("refused messages").isZero();

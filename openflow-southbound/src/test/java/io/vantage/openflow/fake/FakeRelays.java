@@ -48,22 +48,20 @@ final class FakeRelays {
       SimulatedSwitch sw, Southbound owner, Southbound leader, CompletableFuture<Void> over) {
     scenario
         .time()
-        .execute(
-            () -> {
-              if (leader.channel(sw.id()).isPresent()) { // it has connected meanwhile
-                over.complete(null);
-                return;
-              }
-              owner.reachability().relayed(sw.id(), true);
-              sw.disconnect(owner);
-              SimulatedChannel channel = sw.connect(leader);
-              relayed.put(sw.id(), channel);
-              channel.open(
-                  () -> {
-                    owner.reachability().relayed(sw.id(), false);
-                    sw.connect(owner);
-                    over.complete(null);
-                  });
-            });
+        .execute(() -> {
+          if (leader.channel(sw.id()).isPresent()) { // it has connected meanwhile
+            over.complete(null);
+            return;
+          }
+          owner.reachability().relayed(sw.id(), true);
+          sw.disconnect(owner);
+          SimulatedChannel channel = sw.connect(leader);
+          relayed.put(sw.id(), channel);
+          channel.open(() -> {
+            owner.reachability().relayed(sw.id(), false);
+            sw.connect(owner);
+            over.complete(null);
+          });
+        });
   }
 }

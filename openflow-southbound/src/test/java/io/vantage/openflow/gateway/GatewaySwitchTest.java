@@ -148,10 +148,9 @@ class GatewaySwitchTest implements GatewaySwitch.Client {
   private void send(int... rules) {
     gateway.send(
         this,
-        bytes(
-            out ->
-                Arrays.stream(rules)
-                    .forEach(each -> Commands.write(version, add(rule(each)), each, out))));
+        bytes(out ->
+            Arrays.stream(rules)
+                .forEach(each -> Commands.write(version, add(rule(each)), each, out))));
     time.advance(Duration.ZERO);
   }
 
@@ -172,12 +171,11 @@ class GatewaySwitchTest implements GatewaySwitch.Client {
     answer(
         new Answer(
             position,
-            bytes(
-                out ->
-                    Errors.write(
-                        Errors.named(error),
-                        Unpooled.wrappedBuffer(exchanges.getFirst().messages.get(position)),
-                        out))));
+            bytes(out ->
+                Errors.write(
+                    Errors.named(error),
+                    Unpooled.wrappedBuffer(exchanges.getFirst().messages.get(position)),
+                    out))));
   }
 
   private void list(FlowRule... rules) {

@@ -183,10 +183,9 @@ class FlowRoundTripTest {
   @MethodSource("rulesBeyondVersion10")
   void shouldRefuseInVersion10WhatItCannotExpressAndWriteNothing(FlowRule rule) {
     ByteBuf out = Unpooled.buffer();
-    assertThatThrownBy(
-            () ->
-                Commands.write(
-                    OpenFlowVersion.OF_1_0, new FlowMod(FlowMod.Command.ADD, rule, false), 1, out))
+    assertThatThrownBy(() ->
+            Commands.write(
+                OpenFlowVersion.OF_1_0, new FlowMod(FlowMod.Command.ADD, rule, false), 1, out))
         .isInstanceOf(UnsupportedOperationException.class)
         .hasMessageContaining("OpenFlow 1.0");
     assertThat(out.readableBytes()).isZero();
@@ -257,9 +256,8 @@ class FlowRoundTripTest {
     RoleReply role = new RoleReply(Role.SLAVE, 77);
     assertThat(
             Setup.role(
-                write(
-                    out ->
-                        Setup.write(OpenFlowVersion.OF_1_3, MessageType.ROLE_REPLY, role, 1, out))))
+                write(out ->
+                    Setup.write(OpenFlowVersion.OF_1_3, MessageType.ROLE_REPLY, role, 1, out))))
         .isEqualTo(role);
     assertThat(Setup.portStatus(write(out -> Setup.writeChanged(version, PORT, out)), PORT.dpid()))
         .isEqualTo(new Setup.PortStatus(PORT));

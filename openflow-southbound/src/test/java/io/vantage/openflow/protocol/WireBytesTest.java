@@ -58,9 +58,8 @@ class WireBytesTest {
   @Test
   void shouldWriteAStrictDeletionWithoutInstructions() {
     assertThat(
-            write(
-                out ->
-                    Commands.write(V13, new FlowMod(FlowMod.Command.DELETE, RULE, false), 7, out)))
+            write(out ->
+                Commands.write(V13, new FlowMod(FlowMod.Command.DELETE, RULE, false), 7, out)))
         .isEqualTo(
             hex(
                 "04 0e 0048 00000007 564100000000abcd 0000000000000000 00 04 000a 0014 0064 ffffffff"
@@ -176,10 +175,8 @@ class WireBytesTest {
     assertThat(write(out -> Setup.writeSetConfig(V13, 1, out)))
         .isEqualTo(hex("04 09 000c 00000001 0000 ffff"));
     assertThat(
-            write(
-                out ->
-                    Setup.write(
-                        V13, MessageType.ROLE_REQUEST, new RoleReply(Role.MASTER, -2), 1, out)))
+            write(out ->
+                Setup.write(V13, MessageType.ROLE_REQUEST, new RoleReply(Role.MASTER, -2), 1, out)))
         .isEqualTo(hex("04 18 0018 00000001 00000002 00000000 fffffffffffffffe"));
     assertThat(write(out -> MultipartType.GROUPS.writeRequest(V13, 1, out)))
         .isEqualTo(hex("04 12 0018 00000001 0006 0000 00000000 fffffffc 00000000"));

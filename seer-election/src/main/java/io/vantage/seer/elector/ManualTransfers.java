@@ -81,19 +81,16 @@ public final class ManualTransfers {
    */
   void readConfiguration(
       Map<String, String> configuration, boolean upToDate, double nowMillis, Instant now) {
-    configuration.forEach(
-        (key, value) -> {
-          Optional<Transfer> transfer =
-              key.startsWith(KEY) ? Transfer.parse(value) : Optional.empty();
-          KnownTransfer latest = transferByKey.get(key);
-          if (transfer.isEmpty()) {
-            transferByKey.remove(key);
-          } else if (latest == null || !latest.transfer.equals(transfer.get())) {
-            long age =
-                caughtUp ? 0 : Math.max(0, Duration.between(transfer.get().at, now).toMillis());
-            transferByKey.put(key, new KnownTransfer(transfer.get(), nowMillis - age));
-          }
-        });
+    configuration.forEach((key, value) -> {
+      Optional<Transfer> transfer = key.startsWith(KEY) ? Transfer.parse(value) : Optional.empty();
+      KnownTransfer latest = transferByKey.get(key);
+      if (transfer.isEmpty()) {
+        transferByKey.remove(key);
+      } else if (latest == null || !latest.transfer.equals(transfer.get())) {
+        long age = caughtUp ? 0 : Math.max(0, Duration.between(transfer.get().at, now).toMillis());
+        transferByKey.put(key, new KnownTransfer(transfer.get(), nowMillis - age));
+      }
+    });
     caughtUp |= upToDate;
   }
 

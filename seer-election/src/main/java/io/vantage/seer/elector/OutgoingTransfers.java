@@ -157,9 +157,8 @@ final class OutgoingTransfers {
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
     }
-    result.whenComplete(
-        (end, failure) ->
-            elector.execute(() -> onTransferEnded(transfer, Optional.ofNullable(end))));
+    result.whenComplete((end, failure) ->
+        elector.execute(() -> onTransferEnded(transfer, Optional.ofNullable(end))));
   }
 
   private void onTransferEnded(Transfer transfer, Optional<TransferOutcome> result) {

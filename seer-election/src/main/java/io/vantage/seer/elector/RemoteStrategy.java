@@ -78,19 +78,18 @@ public final class RemoteStrategy implements Strategy {
    */
   synchronized RemoteStrategy restart(List<ReplicaId> replicas) {
     observations.clear();
-    replicas.forEach(
-        id ->
-            observe(
-                new Observation(
-                    id,
-                    Double.NEGATIVE_INFINITY,
-                    new Load(0, 0, 0),
-                    Waits.NONE,
-                    Map.of(),
-                    Map.of(),
-                    Map.of(),
-                    Map.of(),
-                    Map.of())));
+    replicas.forEach(id ->
+        observe(
+            new Observation(
+                id,
+                Double.NEGATIVE_INFINITY,
+                new Load(0, 0, 0),
+                Waits.NONE,
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of())));
     commits.clear();
     latest = Optional.empty();
     return this;

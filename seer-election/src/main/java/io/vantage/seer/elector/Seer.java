@@ -162,13 +162,12 @@ public final class Seer implements AutoCloseable {
         leadership -> execute("recording a new leader", () -> leadershipChanged(leadership)));
     cluster.onLeadership(takeovers::leadershipChanged);
     switchMover.start();
-    view.subscribe(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.ConfigurationChanged changed
-              && changed.key().startsWith("seer.")) {
-            tickSoon();
-          }
-        });
+    view.subscribe((partition, index, event) -> {
+      if (event instanceof NetworkEvent.ConfigurationChanged changed
+          && changed.key().startsWith("seer.")) {
+        tickSoon();
+      }
+    });
     thread.scheduleWithFixedDelay(
         failures.guarded("taking a sample", this::sample), 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
     agent.start(settings.period(), task -> failures.guarded("measuring", task));
@@ -394,12 +393,11 @@ public final class Seer implements AutoCloseable {
   public CompletableFuture<SeerStatus> status() {
     try {
       return CompletableFuture.supplyAsync(this::describe, thread)
-          .whenComplete(
-              (described, failure) -> {
-                if (failure != null) {
-                  failures.caught("reading the status", failure.getCause());
-                }
-              });
+          .whenComplete((described, failure) -> {
+            if (failure != null) {
+              failures.caught("reading the status", failure.getCause());
+            }
+          });
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }

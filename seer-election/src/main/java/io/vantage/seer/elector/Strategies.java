@@ -27,9 +27,8 @@ import java.util.stream.Stream;
 public final class Strategies {
   private static final Strategy NATIVE =
       situation ->
-          situation.decideEach(
-              (id, partitionState) ->
-                  new Decision.Stay(id, "leaders stay where they were elected"));
+          situation.decideEach((id, partitionState) ->
+              new Decision.Stay(id, "leaders stay where they were elected"));
 
   private static final Map<String, Factory> ALL = new LinkedHashMap<>();
   private static final List<String> VARIANTS = new ArrayList<>();

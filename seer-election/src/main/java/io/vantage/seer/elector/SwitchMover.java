@@ -43,12 +43,11 @@ public final class SwitchMover {
 
   void start() {
     var unused =
-        view.subscribe(
-            (partition, index, event) -> {
-              if (event instanceof NetworkEvent.MoveEnded ended) {
-                movedAt.put(ended.move().dpid(), Seer.nowMillis());
-              }
-            });
+        view.subscribe((partition, index, event) -> {
+          if (event instanceof NetworkEvent.MoveEnded ended) {
+            movedAt.put(ended.move().dpid(), Seer.nowMillis());
+          }
+        });
   }
 
   /** Asks the placement for a switch to move, and starts that move. */
@@ -57,11 +56,10 @@ public final class SwitchMover {
     movedAt.keySet().retainAll(view.assignments().keySet());
     if (view.moves().isEmpty()) {
       placement
-          .reassign(
-              dpid ->
-                  isRegional.test(dpid)
-                      ? now - movedAt.getOrDefault(dpid, Double.NEGATIVE_INFINITY)
-                      : Double.NaN)
+          .reassign(dpid ->
+              isRegional.test(dpid)
+                  ? now - movedAt.getOrDefault(dpid, Double.NEGATIVE_INFINITY)
+                  : Double.NaN)
           .ifPresent(this::move);
     }
   }
@@ -72,11 +70,10 @@ public final class SwitchMover {
     var unused =
         submit
             .apply(new NetworkCommand.BeginMove(move.dpid(), move.to()))
-            .whenComplete(
-                (done, error) -> {
-                  if (error != null) {
-                    LOG.info("SEER: switch {} was not moved: {}", move.dpid(), error.toString());
-                  }
-                });
+            .whenComplete((done, error) -> {
+              if (error != null) {
+                LOG.info("SEER: switch {} was not moved: {}", move.dpid(), error.toString());
+              }
+            });
   }
 }

@@ -111,12 +111,11 @@ final class TakeoverDecider {
     detector.add(from, vitals, Seer.nowMillis());
     if (!vitals.accused().isEmpty()) {
       Set<ReplicaId> sick = sick();
-      histories.forEach(
-          (partition, history) -> {
-            if (isAllowed.test(partition) && history.leader.filter(sick::contains).isPresent()) {
-              takeOverIfDue(cluster.partition(partition), history, sick);
-            }
-          });
+      histories.forEach((partition, history) -> {
+        if (isAllowed.test(partition) && history.leader.filter(sick::contains).isPresent()) {
+          takeOverIfDue(cluster.partition(partition), history, sick);
+        }
+      });
     }
   }
 

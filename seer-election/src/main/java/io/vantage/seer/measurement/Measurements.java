@@ -63,16 +63,15 @@ final class Measurements {
   /** Records what the heartbeats have measured, and forgets the replicas that are missing. */
   void roundTrips(double nowMillis, Map<ReplicaId, RoundTrips> byReplica) {
     replicaRtts.keySet().retainAll(byReplica.keySet());
-    byReplica.forEach(
-        (peer, trips) -> {
-          trips.measured().forEach(it -> replicaRtt(peer, it.endNanos() / 1e6, it.nanos() / 1e6));
-          // Cap the values for a dead replica, because larger ones would be dropped as invalid.
-          replicaWaiting(
-              peer,
-              nowMillis,
-              Lists.transform(
-                  trips.waitingNanos(), nanos -> Math.min(Observation.MAX_MILLIS, nanos / 1e6)));
-        });
+    byReplica.forEach((peer, trips) -> {
+      trips.measured().forEach(it -> replicaRtt(peer, it.endNanos() / 1e6, it.nanos() / 1e6));
+      // Cap the values for a dead replica, because larger ones would be dropped as invalid.
+      replicaWaiting(
+          peer,
+          nowMillis,
+          Lists.transform(
+              trips.waitingNanos(), nanos -> Math.min(Observation.MAX_MILLIS, nanos / 1e6)));
+    });
   }
 
   /** Records the round-trip time of a heartbeat. There should be one about every 100 ms. */

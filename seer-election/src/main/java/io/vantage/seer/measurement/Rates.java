@@ -64,13 +64,12 @@ final class Rates<K> {
       double decay = Math.exp(-elapsed / TIME_CONSTANT_MILLIS);
       weight = decay * weight + 1 - decay;
       averages.replaceAll((key, average) -> decay * average);
-      counts.forEach(
-          (key, count) -> {
-            long events = count.sumThenReset();
-            if (counted.test(key)) {
-              averages.merge(key, (1 - decay) * events * 1_000 / elapsed, Double::sum);
-            }
-          });
+      counts.forEach((key, count) -> {
+        long events = count.sumThenReset();
+        if (counted.test(key)) {
+          averages.merge(key, (1 - decay) * events * 1_000 / elapsed, Double::sum);
+        }
+      });
       averages.values().removeIf(average -> average < MIN_RATE);
       lastReadMillis = nowMillis;
     }

@@ -149,20 +149,19 @@ public final class RequestCounters {
       CompletableFuture<Receipt> result = new CompletableFuture<>();
       network
           .submit(command)
-          .whenComplete(
-              (receipt, error) -> {
-                if (error != null) {
-                  result.completeExceptionally(error);
-                  return;
-                }
-                long end = System.nanoTime();
-                Leadership after = cluster.partition(partition).leadership();
-                // A delay that spans a change of leader says nothing about either leader.
-                if (after.term() == before.term() && receipt.partition().equals(partition)) {
-                  after.leader().ifPresent(leader -> counters.report(after, start, end));
-                }
-                result.complete(receipt);
-              });
+          .whenComplete((receipt, error) -> {
+            if (error != null) {
+              result.completeExceptionally(error);
+              return;
+            }
+            long end = System.nanoTime();
+            Leadership after = cluster.partition(partition).leadership();
+            // A delay that spans a change of leader says nothing about either leader.
+            if (after.term() == before.term() && receipt.partition().equals(partition)) {
+              after.leader().ifPresent(leader -> counters.report(after, start, end));
+            }
+            result.complete(receipt);
+          });
       return result;
     }
   }

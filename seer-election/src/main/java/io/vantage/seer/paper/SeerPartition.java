@@ -172,14 +172,13 @@ final class SeerPartition {
           "from " + strategy.replicas.get(i),
           clientShare * delays.get()[i] / strategy.replicas.size());
     }
-    switchDemand.ifPresent(
-        demand -> {
-          parts.merge(
-              "from " + replica,
-              Math.max(0, demand.commits() - clientShare) * delays.get()[leader],
-              Double::sum);
-          parts.put("switches", demand.switchMillis()[leader]);
-        });
+    switchDemand.ifPresent(demand -> {
+      parts.merge(
+          "from " + replica,
+          Math.max(0, demand.commits() - clientShare) * delays.get()[leader],
+          Double::sum);
+      parts.put("switches", demand.switchMillis()[leader]);
+    });
     return Candidate.of(replica, parts);
   }
 
@@ -189,16 +188,13 @@ final class SeerPartition {
         state
             .leader()
             .filter(any -> !state.switches().isEmpty())
-            .map(
-                leader ->
-                    Demand.measured(
-                        metrics, id, state.switches(), strategy.replicas.indexOf(leader)));
+            .map(leader ->
+                Demand.measured(metrics, id, state.switches(), strategy.replicas.indexOf(leader)));
     assembly.await(
         strategy.replicas.stream()
-            .filter(
-                each ->
-                    switchDemand.isEmpty()
-                        || switchDemand.get().sources()[strategy.replicas.indexOf(each)] > 0)
+            .filter(each ->
+                switchDemand.isEmpty()
+                    || switchDemand.get().sources()[strategy.replicas.indexOf(each)] > 0)
             .toList());
   }
 

@@ -103,12 +103,11 @@ public final class SeerStrategy implements Strategy {
     partitions.keySet().retainAll(situation.partitions().keySet());
     situation.partitions().forEach((id, state) -> partition(id).measure(metrics, state));
     searchForNovelStates(situation, now);
-    return situation.decideEach(
-        (id, partitionState) ->
-            partitionState
-                .leader()
-                .map(leader -> partition(id).decide(leader, now, partitionState.targets()))
-                .orElseGet(() -> new Decision.Stay(id, "no leader is known")));
+    return situation.decideEach((id, partitionState) ->
+        partitionState
+            .leader()
+            .map(leader -> partition(id).decide(leader, now, partitionState.targets()))
+            .orElseGet(() -> new Decision.Stay(id, "no leader is known")));
   }
 
   /**

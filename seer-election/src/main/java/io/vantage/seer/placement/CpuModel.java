@@ -135,15 +135,14 @@ final class CpuModel {
             .orElse(Math.min(followerCores, leastUsedCores(i -> true).orElse(followerCores)));
 
     work.clear();
-    leaders.forEach(
-        (id, leader) -> {
-          double rate = demands.get(id).perSecond();
-          double leading =
-              Math.max(0, metrics.load(leader).usedCores() + movedCores[leader] - followerCores);
-          work.put(id, new Work(leader, rate, leading * rate / rates[leader]));
-          recentCores += (1 - meanDecay) * work.get(id).cores;
-          recentRate += (1 - meanDecay) * rate;
-        });
+    leaders.forEach((id, leader) -> {
+      double rate = demands.get(id).perSecond();
+      double leading =
+          Math.max(0, metrics.load(leader).usedCores() + movedCores[leader] - followerCores);
+      work.put(id, new Work(leader, rate, leading * rate / rates[leader]));
+      recentCores += (1 - meanDecay) * work.get(id).cores;
+      recentRate += (1 - meanDecay) * rate;
+    });
   }
 
   private OptionalDouble leastUsedCores(IntPredicate among) {

@@ -161,18 +161,16 @@ public final class Placement {
   private Situation withAllowedTargetsOnly(Situation situation) {
     double now = situation.nowMillis();
     SortedMap<PartitionId, Situation.Partition> partitions = new TreeMap<>(situation.partitions());
-    partitions.replaceAll(
-        (id, partitionState) ->
-            new Situation.Partition(
-                partitionState.leader(),
-                partitionState.switches(),
-                partitionState.targets().stream()
-                    .filter(
-                        to ->
-                            !situation.sick().contains(to)
-                                && !isSilent(to, now)
-                                && !rateLimiter.isBackingOff(id, to, now))
-                    .toList()));
+    partitions.replaceAll((id, partitionState) ->
+        new Situation.Partition(
+            partitionState.leader(),
+            partitionState.switches(),
+            partitionState.targets().stream()
+                .filter(to ->
+                    !situation.sick().contains(to)
+                        && !isSilent(to, now)
+                        && !rateLimiter.isBackingOff(id, to, now))
+                .toList()));
     return new Situation(now, situation.replicas(), situation.sick(), partitions);
   }
 

@@ -100,17 +100,16 @@ final class Savings {
     List<Observation> recent =
         newest.stream().filter(each -> now - each.atMillis() < LOST_MILLIS).toList();
     baselineLeaders.keySet().retainAll(situation.partitions().keySet());
-    leaders.forEach(
-        (id, leader) -> {
-          double requests = requests(id, situation.partitions().get(id), recent, now);
-          requestsPerSecond.put(id, requests);
-          if (!situation.replicas().contains(baselineLeaders.get(id))) {
-            // A drained replica would have transferred its leadership even without SEER.
-            baselineLeaders.put(id, leader);
-          }
-          List<Candidate> candidates = strategy.candidates(id, Optional.empty());
-          count(id, leader, requests * seconds, candidates, recent);
-        });
+    leaders.forEach((id, leader) -> {
+      double requests = requests(id, situation.partitions().get(id), recent, now);
+      requestsPerSecond.put(id, requests);
+      if (!situation.replicas().contains(baselineLeaders.get(id))) {
+        // A drained replica would have transferred its leadership even without SEER.
+        baselineLeaders.put(id, leader);
+      }
+      List<Candidate> candidates = strategy.candidates(id, Optional.empty());
+      count(id, leader, requests * seconds, candidates, recent);
+    });
     if (now - atMinuteStart.atMillis >= MINUTE_MILLIS) {
       if (baselineMillis > atMinuteStart.baselineMillis) {
         minutes =

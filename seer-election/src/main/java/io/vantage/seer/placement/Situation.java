@@ -28,9 +28,8 @@ public record Situation(
   /** Returns the leaders that are known. */
   SortedMap<PartitionId, ReplicaId> leaders() {
     SortedMap<PartitionId, ReplicaId> leaders = new TreeMap<>();
-    partitions.forEach(
-        (id, partitionState) ->
-            partitionState.leader().ifPresent(leader -> leaders.put(id, leader)));
+    partitions.forEach((id, partitionState) ->
+        partitionState.leader().ifPresent(leader -> leaders.put(id, leader)));
     return leaders;
   }
 
@@ -38,10 +37,9 @@ public record Situation(
   public boolean isChangedBy(Reassignment move) {
     return partitions.containsKey(move.to())
         && partitions.entrySet().stream()
-            .anyMatch(
-                each ->
-                    !each.getKey().equals(move.to())
-                        && each.getValue().switches().contains(move.dpid()));
+            .anyMatch(each ->
+                !each.getKey().equals(move.to())
+                    && each.getValue().switches().contains(move.dpid()));
   }
 
   /** Applies a function to each partition, and returns its decisions. */

@@ -68,38 +68,33 @@ final class SwitchBalancer {
     List<Option> options = new ArrayList<>();
     situation
         .partitions()
-        .forEach(
-            (id, partition) -> {
-              if (mayLoseSwitches(id, situation)) {
-                partition.switches().stream()
-                    .filter(dpid -> metrics.packetInRate(dpid) >= MIN_RATE && mayMove.test(dpid))
-                    .forEach(
-                        dpid ->
-                            bestOption(dpid, id, demands.get(id), situation)
-                                .ifPresent(options::add));
-              }
-            });
+        .forEach((id, partition) -> {
+          if (mayLoseSwitches(id, situation)) {
+            partition.switches().stream()
+                .filter(dpid -> metrics.packetInRate(dpid) >= MIN_RATE && mayMove.test(dpid))
+                .forEach(dpid ->
+                    bestOption(dpid, id, demands.get(id), situation).ifPresent(options::add));
+          }
+        });
     gainsSince =
         options.stream()
             .collect(
                 Collectors.toMap(Option::dpid, each -> gainsSince.getOrDefault(each.dpid, now)));
     Optional<Option> best =
         options.stream()
-            .filter(
-                each ->
-                    now - gainsSince.get(each.dpid)
-                        >= (cpu.isOverloaded(each.work.leader())
-                            ? LASTING_IF_OVERLOADED_MILLIS
-                            : LASTING_MILLIS))
+            .filter(each ->
+                now - gainsSince.get(each.dpid)
+                    >= (cpu.isOverloaded(each.work.leader())
+                        ? LASTING_IF_OVERLOADED_MILLIS
+                        : LASTING_MILLIS))
             .max(Comparator.comparingDouble(each -> each.gainMillis * each.work.perSecond()));
     best.ifPresent(move -> cpu.moving(move.dpid, move.work, move.leader));
-    return best.map(
-        move ->
-            new Reassignment(
-                move.dpid,
-                move.to,
-                "its leader saves %.1f ms of %.1f ms per request"
-                    .formatted(move.gainMillis, move.currentMillis)));
+    return best.map(move ->
+        new Reassignment(
+            move.dpid,
+            move.to,
+            "its leader saves %.1f ms of %.1f ms per request"
+                .formatted(move.gainMillis, move.currentMillis)));
   }
 
   /**
@@ -112,12 +107,11 @@ final class SwitchBalancer {
     return partition.switches().size() > 1
         && !partition.targets().isEmpty()
         && cpu.workOf(id)
-            .filter(
-                work ->
-                    cpu.isOverloaded(work.leader())
-                        || Collections.frequency(
-                                situation.leaders().values(), partition.leader().orElseThrow())
-                            == 1)
+            .filter(work ->
+                cpu.isOverloaded(work.leader())
+                    || Collections.frequency(
+                            situation.leaders().values(), partition.leader().orElseThrow())
+                        == 1)
             .isPresent();
   }
 
@@ -133,17 +127,16 @@ final class SwitchBalancer {
     double current = responseMillis.applyAsDouble(all.leader());
     return situation.leaders().entrySet().stream()
         .filter(each -> situation.partitions().get(from).targets().contains(each.getValue()))
-        .map(
-            each -> {
-              int leader = metrics.indexOf(each.getValue());
-              return new Option(
-                  dpid,
-                  each.getKey(),
-                  leader,
-                  part,
-                  current,
-                  current - responseMillis.applyAsDouble(leader));
-            })
+        .map(each -> {
+          int leader = metrics.indexOf(each.getValue());
+          return new Option(
+              dpid,
+              each.getKey(),
+              leader,
+              part,
+              current,
+              current - responseMillis.applyAsDouble(leader));
+        })
         .filter(each -> each.gainMillis > MIN_GAIN_MILLIS) // false for NaN
         .filter(each -> !metrics.load(each.leader).isStarved())
         .max(Comparator.comparingDouble(Option::gainMillis));

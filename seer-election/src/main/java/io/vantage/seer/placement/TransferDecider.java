@@ -49,23 +49,22 @@ final class TransferDecider {
     Map<ReplicaId, Double> progress = new TreeMap<>();
     candidates
         .others()
-        .forEach(
-            (id, other) -> {
-              double gain = other.totalMillis() - margin(candidates, other);
-              Advantage advantage =
-                  advantages
-                      .row(partition)
-                      .computeIfAbsent(
-                          Set.of(leader, id), pair -> new Advantage(leader, gain, nowMillis));
-              advantage.add(leader, id, gain, nowMillis);
-              if (gain > 0) {
-                progress.put(
-                    id,
-                    advantage.isLikelyToLast()
-                        ? Math.min(1, advantage.loss() / cost(candidates, other))
-                        : 0);
-              }
-            });
+        .forEach((id, other) -> {
+          double gain = other.totalMillis() - margin(candidates, other);
+          Advantage advantage =
+              advantages
+                  .row(partition)
+                  .computeIfAbsent(
+                      Set.of(leader, id), pair -> new Advantage(leader, gain, nowMillis));
+          advantage.add(leader, id, gain, nowMillis);
+          if (gain > 0) {
+            progress.put(
+                id,
+                advantage.isLikelyToLast()
+                    ? Math.min(1, advantage.loss() / cost(candidates, other))
+                    : 0);
+          }
+        });
     if (progress.isEmpty()) {
       return new Decision.Stay(partition, reasonToStay(candidates));
     }
@@ -91,10 +90,9 @@ final class TransferDecider {
     return candidates.others().entrySet().stream()
         .filter(each -> each.getValue().meanGainMillis() > margin(candidates, each.getValue()))
         .findFirst()
-        .map(
-            each ->
-                each.getKey()
-                    + " would answer sooner, but would gather too many leaders or exceed the tail latency")
+        .map(each ->
+            each.getKey()
+                + " would answer sooner, but would gather too many leaders or exceed the tail latency")
         .orElse("no other replica would answer clearly sooner");
   }
 

@@ -68,9 +68,8 @@ public final class VantageStrategy implements Strategy {
     demands.keySet().retainAll(situation.partitions().keySet());
     situation
         .partitions()
-        .forEach(
-            (id, state) ->
-                demands.put(id, Demand.measured(metrics, id, state.switches(), leaderOf(state))));
+        .forEach((id, state) ->
+            demands.put(id, Demand.measured(metrics, id, state.switches(), leaderOf(state))));
     cpu.update(situation, demands);
     spread.observe(situation);
     return situation.decideEach(this::decide);

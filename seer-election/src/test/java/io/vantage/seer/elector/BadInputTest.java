@@ -216,11 +216,10 @@ class BadInputTest {
           .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
       assertThat(never).asString().contains("is not the elector");
       assertThat(cluster.status(elector).counters().refusedRequests()).isEqualTo(2);
-      assertThatThrownBy(
-              () ->
-                  messaging
-                      .request(elector, "seer/transfer", new byte[] {99}, Duration.ofSeconds(5))
-                      .join())
+      assertThatThrownBy(() ->
+              messaging
+                  .request(elector, "seer/transfer", new byte[] {99}, Duration.ofSeconds(5))
+                  .join())
           .isNotNull();
       assertThat(cluster.leader(P1)).isEqualTo(elector);
     }

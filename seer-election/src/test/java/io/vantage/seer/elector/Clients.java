@@ -41,16 +41,15 @@ final class Clients implements AutoCloseable {
     open.incrementAndGet();
     long start = System.nanoTime();
     SeerCluster.host(node, next.getAndIncrement())
-        .whenComplete(
-            (receipt, failure) -> {
-              if (failure == null) {
-                acknowledged.incrementAndGet();
-                delays.get(replica).add((System.nanoTime() - start) / 1e6);
-              } else if (cluster.running().contains(replica)) {
-                failures.add(failure);
-              }
-              open.decrementAndGet();
-            });
+        .whenComplete((receipt, failure) -> {
+          if (failure == null) {
+            acknowledged.incrementAndGet();
+            delays.get(replica).add((System.nanoTime() - start) / 1e6);
+          } else if (cluster.running().contains(replica)) {
+            failures.add(failure);
+          }
+          open.decrementAndGet();
+        });
   }
 
   /** Ends the load; true once all that was asked for is answered. */

@@ -54,12 +54,11 @@ class HandoverTest {
 
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () -> {
-                assertThat(successorsAt(cluster, 1)).containsExactly(id(2), id(3));
-                assertThat(successorsAt(cluster, 2)).containsExactly(id(3), id(2));
-                assertThat(successorsAt(cluster, 3)).containsExactly(id(3), id(2));
-              });
+          .untilAsserted(() -> {
+            assertThat(successorsAt(cluster, 1)).containsExactly(id(2), id(3));
+            assertThat(successorsAt(cluster, 2)).containsExactly(id(3), id(2));
+            assertThat(successorsAt(cluster, 3)).containsExactly(id(3), id(2));
+          });
     }
   }
 

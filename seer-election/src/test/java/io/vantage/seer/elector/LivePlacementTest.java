@@ -68,13 +68,12 @@ class LivePlacementTest {
           .until(() -> cluster.at(best).cluster().partition(P1).isUpToDateLeader());
       await("a settled opinion")
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () -> {
-                assertThat(cluster.leader(P1)).isEqualTo(best);
-                assertThat(explanation(cluster).candidates())
-                    .extracting(Candidate::replica)
-                    .startsWith(best);
-              });
+          .untilAsserted(() -> {
+            assertThat(cluster.leader(P1)).isEqualTo(best);
+            assertThat(explanation(cluster).candidates())
+                .extracting(Candidate::replica)
+                .startsWith(best);
+          });
       assertThat(clients.failures).isEmpty();
     }
   }
@@ -102,13 +101,12 @@ class LivePlacementTest {
 
       await("predictions near measurements")
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () -> {
-                Explanation explanation = explanation(cluster);
-                assertThat(explanation.medianErrorPercent()).isLessThan(50);
-                assertThat(explanation.predictedMillis())
-                    .isBetween(explanation.measuredMillis() / 2, explanation.measuredMillis() * 2);
-              });
+          .untilAsserted(() -> {
+            Explanation explanation = explanation(cluster);
+            assertThat(explanation.medianErrorPercent()).isLessThan(50);
+            assertThat(explanation.predictedMillis())
+                .isBetween(explanation.measuredMillis() / 2, explanation.measuredMillis() * 2);
+          });
       assertThat(clients.failures).isEmpty();
     }
   }

@@ -94,16 +94,15 @@ class MovesTest {
 
       await()
           .atMost(TIMEOUT)
-          .until(
-              () ->
-                  cluster.status(second).partitions().containsKey(P1)
-                      && cluster
-                          .status(second)
-                          .partitions()
-                          .get(P1)
-                          .decision()
-                          .reason()
-                          .contains("limit of " + bound));
+          .until(() ->
+              cluster.status(second).partitions().containsKey(P1)
+                  && cluster
+                      .status(second)
+                      .partitions()
+                      .get(P1)
+                      .decision()
+                      .reason()
+                      .contains("limit of " + bound));
       long terms = cluster.at(second).cluster().partition(P1).leadership().term() - termBefore;
       assertThat(terms).isLessThanOrEqualTo(bound);
       assertThat(cluster.status(second).trackRecord().orElseThrow().moves())

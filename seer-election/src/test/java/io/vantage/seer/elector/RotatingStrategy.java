@@ -33,16 +33,12 @@ final class RotatingStrategy implements Strategy {
     List<Decision> decisions = new ArrayList<>();
     situation
         .partitions()
-        .forEach(
-            (id, led) ->
-                led.leader()
-                    .ifPresent(
-                        leader ->
-                            next(leader, situation)
-                                .ifPresent(
-                                    to ->
-                                        decisions.add(
-                                            new Decision.Move(id, leader, to, 1, "restless")))));
+        .forEach((id, led) ->
+            led.leader()
+                .ifPresent(leader ->
+                    next(leader, situation)
+                        .ifPresent(to ->
+                            decisions.add(new Decision.Move(id, leader, to, 1, "restless")))));
     whenItMoves.run();
     return decisions;
   }

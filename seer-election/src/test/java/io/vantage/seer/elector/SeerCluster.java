@@ -79,10 +79,9 @@ final class SeerCluster implements AutoCloseable {
     // Everywhere: a replica refuses commands for a switch that it does not know yet.
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                running.values().stream()
-                    .allMatch(node -> node.network().view().partitionOf(DPID).isPresent()));
+        .until(() ->
+            running.values().stream()
+                .allMatch(node -> node.network().view().partitionOf(DPID).isPresent()));
     submit(id(1), new NetworkCommand.ConnectSwitch(sw, List.of(port)));
     running.values().forEach(node -> node.seer().start());
   }

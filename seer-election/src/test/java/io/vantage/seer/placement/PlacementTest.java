@@ -401,9 +401,8 @@ class PlacementTest {
 
   private Situation situation(double now, Map<PartitionId, ReplicaId> leaders) {
     TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
-    leaders.forEach(
-        (id, leader) ->
-            led.put(id, new Situation.Partition(Optional.of(leader), Set.of(), cluster.replicas)));
+    leaders.forEach((id, leader) ->
+        led.put(id, new Situation.Partition(Optional.of(leader), Set.of(), cluster.replicas)));
     return new Situation(now, cluster.replicas, Set.of(), led);
   }
 
@@ -458,15 +457,14 @@ class PlacementTest {
       List<Decision> wishes = new ArrayList<>();
       situation
           .partitions()
-          .forEach(
-              (id, led) -> {
-                ReplicaId from = led.leader().orElseThrow();
-                ReplicaId to = replicas.get(random.nextInt(replicas.size()));
-                wishes.add(
-                    random.nextBoolean()
-                        ? new Decision.Move(id, from, to, 1, "restless")
-                        : new Decision.Explore(id, from, to, "restless"));
-              });
+          .forEach((id, led) -> {
+            ReplicaId from = led.leader().orElseThrow();
+            ReplicaId to = replicas.get(random.nextInt(replicas.size()));
+            wishes.add(
+                random.nextBoolean()
+                    ? new Decision.Move(id, from, to, 1, "restless")
+                    : new Decision.Explore(id, from, to, "restless"));
+          });
       return wishes;
     }
   }

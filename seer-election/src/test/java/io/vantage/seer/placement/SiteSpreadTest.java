@@ -98,21 +98,19 @@ class SiteSpreadTest {
     for (double end = now + seconds * 1_000; now < end; now += 100) {
       cluster.observations(now).forEach(placement::observe);
       TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
-      leaders.forEach(
-          (id, leader) ->
-              led.put(
-                  id,
-                  new Situation.Partition(
-                      Optional.of(leader), switches.getOrDefault(id, Set.of()), cluster.replicas)));
+      leaders.forEach((id, leader) ->
+          led.put(
+              id,
+              new Situation.Partition(
+                  Optional.of(leader), switches.getOrDefault(id, Set.of()), cluster.replicas)));
       for (Decision decision :
           placement.decide(new Situation(now, cluster.replicas, Set.of(), led))) {
         Placement.targetOf(decision)
-            .ifPresent(
-                to -> {
-                  leaders.put(decision.partition(), to);
-                  placement.moved(decision.partition(), to, now, 20);
-                  moves++;
-                });
+            .ifPresent(to -> {
+              leaders.put(decision.partition(), to);
+              placement.moved(decision.partition(), to, now, 20);
+              moves++;
+            });
       }
     }
   }

@@ -90,9 +90,8 @@ public record Alarms(
     }
     apps.local.composer.conflicts.all().stream()
         .filter(conflict -> isPresent(conflict.winner()) && isPresent(conflict.loser()))
-        .forEach(
-            conflict ->
-                alarms.add(alarm(Optional.empty(), AlarmKind.APP_CONFLICT, conflict.message())));
+        .forEach(conflict ->
+            alarms.add(alarm(Optional.empty(), AlarmKind.APP_CONFLICT, conflict.message())));
     unreadableFacts()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREADABLE_FACT, why)));
     versionAlarms
@@ -118,44 +117,38 @@ public record Alarms(
   private boolean isPresent(String owner) {
     return apps.local.runs(owner)
         || state.view().assignments().keySet().stream()
-            .anyMatch(
-                dpid ->
-                    DesiredRules.rulesOn(state.view(), dpid, rule -> rule.owner().equals(owner))
-                        .findAny()
-                        .isPresent());
+            .anyMatch(dpid ->
+                DesiredRules.rulesOn(state.view(), dpid, rule -> rule.owner().equals(owner))
+                    .findAny()
+                    .isPresent());
   }
 
   private Stream<String> unreadableFacts() {
     return FactTypes.ALL.stream()
-        .flatMap(
-            type ->
-                FactStore.unreadable(state.view(), type).stream()
-                    .map(
-                        app ->
-                            "another version of app %s has stored a fact '%s' that cannot be read, so the rules that depend on it do not change. Start the app, or run 'vantage app stop %1$s --clear'"
-                                .formatted(app, type.getSimpleName())));
+        .flatMap(type ->
+            FactStore.unreadable(state.view(), type).stream()
+                .map(app ->
+                    "another version of app %s has stored a fact '%s' that cannot be read, so the rules that depend on it do not change. Start the app, or run 'vantage app stop %1$s --clear'"
+                        .formatted(app, type.getSimpleName())));
   }
 
   private Stream<AlarmResponse> ofSwitch(DatapathId dpid) {
     Optional<String> unreachable =
         Optional.ofNullable(state.topology().switches().get(dpid))
-            .flatMap(
-                known ->
-                    access
-                        .whyUnreachable(dpid)
-                        .or(
-                            () ->
-                                Optional.of("not connected to any replica")
-                                    .filter(text -> !known.connected())));
+            .flatMap(known ->
+                access
+                    .whyUnreachable(dpid)
+                    .or(() ->
+                        Optional.of("not connected to any replica")
+                            .filter(text -> !known.connected())));
     return Streams.concat(
         refusals(dpid).stream(),
         DesiredRules.rulesOn(state.view(), dpid, Policy::blocks)
-            .map(
-                rule ->
-                    alarm(
-                        Optional.of(dpid),
-                        AlarmKind.BLOCKED,
-                        rule.purpose().text() + ". Change the switch, or the app's settings")),
+            .map(rule ->
+                alarm(
+                    Optional.of(dpid),
+                    AlarmKind.BLOCKED,
+                    rule.purpose().text() + ". Change the switch, or the app's settings")),
         unreachable.stream().map(why -> alarm(Optional.of(dpid), AlarmKind.UNREACHABLE, why)),
         access.of(dpid).duplicate().stream()
             .map(why -> alarm(Optional.of(dpid), AlarmKind.DUPLICATE_ID, why)));
@@ -169,25 +162,23 @@ public record Alarms(
         Streams.concat(
                 rules.stream()
                     .limit(1)
-                    .map(
-                        entry ->
-                            "the rule '%s' of %s: %s%s"
-                                .formatted(
-                                    RuleText.text(entry.rule()),
-                                    entry.rule().owner(),
-                                    new MissingReferences(view).reason(entry),
-                                    rules.size() > 1
-                                        ? ", and " + (rules.size() - 1) + " more rules"
-                                        : "")),
+                    .map(entry ->
+                        "the rule '%s' of %s: %s%s"
+                            .formatted(
+                                RuleText.text(entry.rule()),
+                                entry.rule().owner(),
+                                new MissingReferences(view).reason(entry),
+                                rules.size() > 1
+                                    ? ", and " + (rules.size() - 1) + " more rules"
+                                    : "")),
                 view.groups(dpid).stream()
                     .filter(entry -> entry.state() == FlowState.FAILED)
                     .limit(1)
-                    .map(
-                        entry ->
-                            "the group "
-                                + Integer.toUnsignedString(entry.group().id())
-                                + ": "
-                                + entry.reason()),
+                    .map(entry ->
+                        "the group "
+                            + Integer.toUnsignedString(entry.group().id())
+                            + ": "
+                            + entry.reason()),
                 view.meters(dpid).stream()
                     .filter(entry -> entry.state() == FlowState.FAILED)
                     .limit(1)
@@ -210,22 +201,19 @@ public record Alarms(
     return topology.failedLinks().stream()
         .filter(link -> link.startsAtSmallerPort() || topology.links().contains(link.reversed()))
         .filter(link -> endsAtAny(link, switches) && endsAtAny(link, topology.connected()))
-        .map(
-            link ->
-                new AlarmResponse(
-                    Optional.of(link.from().dpid()),
-                    Optional.of(new PortNumber(link.from().port())),
-                    Optional.empty(),
-                    AlarmKind.LINK_DOWN,
-                    KnownLinks.failedAt(link, state.view()),
-                    names.insertInto(
-                        "the link to %s is down%s. If it will not return, run 'vantage link forget %s'"
-                            .formatted(
-                                link.to(),
-                                topology.links().contains(link.reversed())
-                                    ? " in this direction"
-                                    : "",
-                                link.from()))));
+        .map(link ->
+            new AlarmResponse(
+                Optional.of(link.from().dpid()),
+                Optional.of(new PortNumber(link.from().port())),
+                Optional.empty(),
+                AlarmKind.LINK_DOWN,
+                KnownLinks.failedAt(link, state.view()),
+                names.insertInto(
+                    "the link to %s is down%s. If it will not return, run 'vantage link forget %s'"
+                        .formatted(
+                            link.to(),
+                            topology.links().contains(link.reversed()) ? " in this direction" : "",
+                            link.from()))));
   }
 
   private static boolean endsAtAny(Link link, Collection<DatapathId> switches) {
@@ -238,34 +226,31 @@ public record Alarms(
     Topology topology = state.topology();
     ProtectionStatus.portsWithSmallMtu(state.view()).stream()
         .flatMap(port -> Stream.ofNullable(topology.ports().get(port)))
-        .forEach(
-            port ->
-                commands
-                    .computeIfAbsent(port.dpid(), first -> new ArrayList<>())
-                    .add(
-                        "set interface %s mtu_request=%d"
-                            .formatted(port.name(), LinkMeasurement.MTU_FOR_TWO_TAGS)));
+        .forEach(port ->
+            commands
+                .computeIfAbsent(port.dpid(), first -> new ArrayList<>())
+                .add(
+                    "set interface %s mtu_request=%d"
+                        .formatted(port.name(), LinkMeasurement.MTU_FOR_TWO_TAGS)));
     return commands.entrySet().stream()
-        .map(
-            each ->
-                alarm(
-                    Optional.of(each.getKey()),
-                    AlarmKind.SMALL_MTU,
-                    "full-size frames of a segment or VLAN would be lost on the detour around a failed link. Raise the MTU with 'sudo ovs-vsctl %s'"
-                        .formatted(String.join(" -- ", each.getValue()))));
+        .map(each ->
+            alarm(
+                Optional.of(each.getKey()),
+                AlarmKind.SMALL_MTU,
+                "full-size frames of a segment or VLAN would be lost on the detour around a failed link. Raise the MTU with 'sudo ovs-vsctl %s'"
+                    .formatted(String.join(" -- ", each.getValue()))));
   }
 
   private Stream<AlarmResponse> ofPorts() {
     return PortAlarm.active(state.view(), System.currentTimeMillis())
-        .map(
-            each ->
-                alarm(
-                    each.port(),
-                    AlarmKind.valueOf(each.kind().name()),
-                    each.sinceMillis(),
-                    each.kind() == PortAlarm.Kind.BLOCKED
-                        ? each.message()
-                        : state.names().insertInto(each.message())));
+        .map(each ->
+            alarm(
+                each.port(),
+                AlarmKind.valueOf(each.kind().name()),
+                each.sinceMillis(),
+                each.kind() == PortAlarm.Kind.BLOCKED
+                    ? each.message()
+                    : state.names().insertInto(each.message())));
   }
 
   private static AlarmResponse alarm(Optional<DatapathId> dpid, AlarmKind kind, String message) {

@@ -69,12 +69,11 @@ public final class ClusterCapture implements CaptureApi {
           "switch %s is not connected to any replica that answers. The capture waits for it"
               .formatted(dpid.get()));
     }
-    batches.forEach(
-        (replica, batch) -> {
-          positions.put(replica.name(), batch.next());
-          batch.gap().ifPresent(gap -> warnings.add(replica + " " + gap));
-          batch.messages().forEach(message -> messages.add(toResponse(replica, message)));
-        });
+    batches.forEach((replica, batch) -> {
+      positions.put(replica.name(), batch.next());
+      batch.gap().ifPresent(gap -> warnings.add(replica + " " + gap));
+      batch.messages().forEach(message -> messages.add(toResponse(replica, message)));
+    });
     messages.sort(Comparator.comparing(MessageResponse::time));
     return new CaptureResponse(messages, ReplicaPositions.text(positions), warnings);
   }

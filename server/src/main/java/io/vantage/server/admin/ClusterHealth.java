@@ -82,11 +82,9 @@ public final class ClusterHealth {
     List<String> faults = new ArrayList<>();
     cluster
         .partitions()
-        .forEach(
-            (id, log) ->
-                log.fault()
-                    .ifPresent(
-                        why -> faults.add(cluster.local() + ", partition " + id + ": " + why)));
+        .forEach((id, log) ->
+            log.fault()
+                .ifPresent(why -> faults.add(cluster.local() + ", partition " + id + ": " + why)));
     lostJars.get().forEach(why -> faults.add(cluster.local() + ": " + why));
     return new Report(health.ready(), url, health.reasons(), faults);
   }
@@ -157,13 +155,12 @@ public final class ClusterHealth {
   public List<ReplicaHealth> ofAll() {
     Map<ReplicaId, Report> reports = HEALTH.callAll(cluster, Rpc.EMPTY, TIMEOUT).join();
     return cluster.ids().stream()
-        .map(
-            id ->
-                Optional.ofNullable(reports.get(id))
-                    .map(its -> new ReplicaHealth(id, true, its.ready, its.reasons, its.url))
-                    .orElse(
-                        new ReplicaHealth(
-                            id, false, false, List.of("not responding"), Optional.empty())))
+        .map(id ->
+            Optional.ofNullable(reports.get(id))
+                .map(its -> new ReplicaHealth(id, true, its.ready, its.reasons, its.url))
+                .orElse(
+                    new ReplicaHealth(
+                        id, false, false, List.of("not responding"), Optional.empty())))
         .toList();
   }
 

@@ -140,16 +140,14 @@ public final class Conversation {
     Optional<Problem> problem =
         checks
             .findDuplicate(traffic.get())
-            .or(
-                () ->
-                    lossIn(onSwitches)
-                        .map(loss -> withFailedIntent(loss, traffic.get()))
-                        .map(loss -> checks.findOwnGateway(traffic.get()).orElse(loss)))
+            .or(() ->
+                lossIn(onSwitches)
+                    .map(loss -> withFailedIntent(loss, traffic.get()))
+                    .map(loss -> checks.findOwnGateway(traffic.get()).orElse(loss)))
             .or(() -> findStoppedApp(onSwitches.packet))
-            .or(
-                () ->
-                    checkHosts(traffic.get(), onSwitches.packet, real)
-                        .map(fault -> withNormalAction(fault, onSwitches)))
+            .or(() ->
+                checkHosts(traffic.get(), onSwitches.packet, real)
+                    .map(fault -> withNormalAction(fault, onSwitches)))
             .or(() -> doubtAbout(onSwitches, desired));
     return new Diagnosis(
         problem.map(this::verdict).orElseGet(() -> success(traffic.get())), desired, onSwitches);
@@ -162,14 +160,11 @@ public final class Conversation {
   private Optional<TestTraffic> chooseAddresses() {
     List<Endpoint> targets = checks.endpoints(to);
     return checks.endpoints(from).stream()
-        .flatMap(
-            source ->
-                targets.stream()
-                    .filter(
-                        target ->
-                            source.prefix().orElseThrow().isV4()
-                                == target.prefix().orElseThrow().isV4())
-                    .map(target -> TestTraffic.of(source, target, kind)))
+        .flatMap(source ->
+            targets.stream()
+                .filter(target ->
+                    source.prefix().orElseThrow().isV4() == target.prefix().orElseThrow().isV4())
+                .map(target -> TestTraffic.of(source, target, kind)))
         .findFirst();
   }
 
@@ -274,15 +269,11 @@ public final class Conversation {
   private Optional<Problem> lossIn(Exchange exchange) {
     return exchange
         .lost()
-        .map(
-            lost -> {
-              boolean isReply = exchange.reply.isPresent();
-              String cause =
-                  (isReply ? "the reply is lost: " : "") + tracers.causeOf(lost, isReply);
-              return lost.isCertain()
-                  ? Problem.of(lost, cause)
-                  : Problem.unknown(cause).orElseThrow();
-            });
+        .map(lost -> {
+          boolean isReply = exchange.reply.isPresent();
+          String cause = (isReply ? "the reply is lost: " : "") + tracers.causeOf(lost, isReply);
+          return lost.isCertain() ? Problem.of(lost, cause) : Problem.unknown(cause).orElseThrow();
+        });
   }
 
   /** The rules of a stopped app stay, and may still send it packets, such as pings to a gateway. */
@@ -292,12 +283,11 @@ public final class Conversation {
         .filter(rule -> packet.delivery().isEmpty() && rule.actions().contains(TO_CONTROLLER))
         .map(FlowRule::owner)
         .filter(tracers::isStopped)
-        .map(
-            app ->
-                Problem.of(
-                    packet,
-                    "it goes to the app %s, which is stopped (see 'vantage app start %1$s')"
-                        .formatted(app)));
+        .map(app ->
+            Problem.of(
+                packet,
+                "it goes to the app %s, which is stopped (see 'vantage app start %1$s')"
+                    .formatted(app)));
   }
 
   /**
@@ -309,20 +299,16 @@ public final class Conversation {
     Optional<Problem> receiver =
         packet
             .delivery()
-            .flatMap(
-                delivery ->
-                    traffic
-                        .replies(delivery)
-                        .map(
-                            back ->
-                                checks.checkReceiver(
-                                    back, delivery, new AddressResolution(tracer, back)))
-                        .orElseGet(
-                            () ->
-                                Problem.unknown(
-                                    "the packet leaves the network at "
-                                        + delivery.host().location()
-                                        + ", and a trace cannot follow it further")));
+            .flatMap(delivery ->
+                traffic
+                    .replies(delivery)
+                    .map(back ->
+                        checks.checkReceiver(back, delivery, new AddressResolution(tracer, back)))
+                    .orElseGet(() ->
+                        Problem.unknown(
+                            "the packet leaves the network at "
+                                + delivery.host().location()
+                                + ", and a trace cannot follow it further")));
     // Doubts about the sender come last, because a receiver that is gone silences the sender too.
     return sender
         .filter(problem -> problem.outcome == Reach.BROKEN)
@@ -354,14 +340,12 @@ public final class Conversation {
         .filter(trace -> !trace.isCertain())
         .findFirst()
         .flatMap(trace -> Problem.unknown("it " + trace.reason()))
-        .or(
-            () ->
-                lossIn(desired)
-                    .flatMap(
-                        later ->
-                            Problem.unknown(
-                                "the rules on the switches differ from the stored ones, by which "
-                                    + later.cause)));
+        .or(() ->
+            lossIn(desired)
+                .flatMap(later ->
+                    Problem.unknown(
+                        "the rules on the switches differ from the stored ones, by which "
+                            + later.cause)));
   }
 
   private TraceVerdict verdict(Problem problem) {
@@ -378,14 +362,13 @@ public final class Conversation {
   }
 
   private String assumption() {
-    return down.map(
-            port ->
-                checks
-                    .names()
-                    .insertInto(
-                        " This assumes that the link at "
-                            + port
-                            + " is down, and that the controller has not reacted."))
+    return down.map(port ->
+            checks
+                .names()
+                .insertInto(
+                    " This assumes that the link at "
+                        + port
+                        + " is down, and that the controller has not reacted."))
         .orElse("");
   }
 
@@ -394,14 +377,13 @@ public final class Conversation {
     return PortAlarm.active(checks.hosts().state().view(), System.currentTimeMillis())
         .filter(alarm -> alarm.kind() == PortAlarm.Kind.BLOCKED)
         .findFirst()
-        .map(
-            alarm ->
-                checks
-                    .names()
-                    .insertInto(
-                        " Note that frames from "
-                            + alarm.port()
-                            + " are being blocked (see 'vantage alarm list')."))
+        .map(alarm ->
+            checks
+                .names()
+                .insertInto(
+                    " Note that frames from "
+                        + alarm.port()
+                        + " are being blocked (see 'vantage alarm list')."))
         .orElse("");
   }
 

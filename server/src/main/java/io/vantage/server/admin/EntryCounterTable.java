@@ -29,9 +29,8 @@ public record EntryCounterTable(
             dpid ->
                 reader
                     .apply(dpid)
-                    .thenApply(
-                        all ->
-                            new Counters<>(Instant.ofEpochMilli(System.currentTimeMillis()), all)),
+                    .thenApply(all ->
+                        new Counters<>(Instant.ofEpochMilli(System.currentTimeMillis()), all)),
             TIMEOUT);
     return new EntryCounterTable(
         Map.copyOf(

@@ -52,19 +52,18 @@ final class FlowConfirmation {
         Duration.ofNanos(Math.max(0, timeout.toNanos() - (System.nanoTime() - start)));
     Optional<FlowEntry> refused =
         awaitOrExplain(added(remaining), remaining.plusSeconds(1), timeout);
-    refused.ifPresent(
-        entry -> {
-          FlowRule rule = entry.rule();
-          String refusal =
-              "switch %s refused the rule with priority %s and match '%s': %s"
-                  .formatted(
-                      rule.dpid(),
-                      rule.priority(),
-                      MatchText.text(rule.match()),
-                      new MissingReferences(view).reason(entry));
-          String detail = rule.hasTimeout() ? refusal : refusal + ". " + removalHint(rule);
-          throw new ApiException(409, detail, List.of(new FieldError("body", refusal)));
-        });
+    refused.ifPresent(entry -> {
+      FlowRule rule = entry.rule();
+      String refusal =
+          "switch %s refused the rule with priority %s and match '%s': %s"
+              .formatted(
+                  rule.dpid(),
+                  rule.priority(),
+                  MatchText.text(rule.match()),
+                  new MissingReferences(view).reason(entry));
+      String detail = rule.hasTimeout() ? refusal : refusal + ". " + removalHint(rule);
+      throw new ApiException(409, detail, List.of(new FieldError("body", refusal)));
+    });
   }
 
   private static String removalHint(FlowRule rule) {

@@ -93,9 +93,8 @@ public record FlowRules(
     List<FlowEntry> entries =
         switches.stream()
             .filter(dpid -> isOwner)
-            .flatMap(
-                dpid ->
-                    view.flows(dpid, entry -> selected.test(entry.state(), entry.rule())).stream())
+            .flatMap(dpid ->
+                view.flows(dpid, entry -> selected.test(entry.state(), entry.rule())).stream())
             .toList();
     RulesOnSwitches.Listing found =
         onSwitches.read(
@@ -125,14 +124,12 @@ public record FlowRules(
     Stream<FlowResponse> others =
         switches.stream()
             .flatMap(found::on)
-            .filter(
-                flow ->
-                    !isOwner || !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
+            .filter(flow ->
+                !isOwner || !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
             .filter(flow -> selected.test(FlowState.ADDED, apps.local.asAdded(flow.rule())))
-            .map(
-                flow ->
-                    FlowResponse.ofUnmanaged(
-                        apps.local.asAdded(flow.rule()), flow, found.readAt(flow.rule().dpid())));
+            .map(flow ->
+                FlowResponse.ofUnmanaged(
+                    apps.local.asAdded(flow.rule()), flow, found.readAt(flow.rule().dpid())));
     return Stream.concat(managed.stream(), others).sorted(ORDER).toList();
   }
 
@@ -183,13 +180,12 @@ public record FlowRules(
     Map<String, Integer> tables = new HashMap<>();
     try {
       return rules.stream()
-          .map(
-              rule ->
-                  isApp(rule.owner())
-                          && (AppTables.meansOwn(rule.table()) || apps.local.runs(rule.owner()))
-                      ? AppTables.place(
-                          rule, tables.computeIfAbsent(rule.owner(), this::claimTable), topology)
-                      : AppTables.resolveAllow(rule, topology))
+          .map(rule ->
+              isApp(rule.owner())
+                      && (AppTables.meansOwn(rule.table()) || apps.local.runs(rule.owner()))
+                  ? AppTables.place(
+                      rule, tables.computeIfAbsent(rule.owner(), this::claimTable), topology)
+                  : AppTables.resolveAllow(rule, topology))
           .toList();
     } catch (CommandRejectedException e) {
       throw ApiException.conflict(e.getMessage());
@@ -225,12 +221,11 @@ public record FlowRules(
           Optional<Integer> own = AppTables.of(view, app);
           // The rules that an earlier release has stored are still in the table that they name.
           return given.stream()
-              .map(
-                  key ->
-                      isOwnedBy(key, app)
-                          ? key
-                          : own.map(table -> AppTables.place(key, table, state.topology()))
-                              .orElse(key));
+              .map(key ->
+                  isOwnedBy(key, app)
+                      ? key
+                      : own.map(table -> AppTables.place(key, table, state.topology()))
+                          .orElse(key));
         };
     placed
         .get()
@@ -277,10 +272,9 @@ public record FlowRules(
               .flow(rule.key())
               .filter(old -> old.state() != FlowState.PENDING_REMOVE)
               .map(FlowEntry::rule)
-              .filter(
-                  old ->
-                      maintainers.contains(old.owner())
-                          && !(old.isTableMiss() && old.owner().equals(StateKey.CORE)));
+              .filter(old ->
+                  maintainers.contains(old.owner())
+                      && !(old.isTableMiss() && old.owner().equals(StateKey.CORE)));
       if (maintainers.contains(rule.owner())) {
         throw ApiException.conflict(
             "the owner %s maintains its rules itself. Choose another owner"
@@ -312,12 +306,11 @@ public record FlowRules(
 
   private List<String> takeoverWarnings(List<FlowRule> rules) {
     return rules.stream()
-        .flatMap(
-            rule ->
-                state.view().flow(rule.key()).stream()
-                    .filter(old -> old.state() != FlowState.PENDING_REMOVE)
-                    .map(old -> old.rule().owner())
-                    .filter(not(rule.owner()::equals)))
+        .flatMap(rule ->
+            state.view().flow(rule.key()).stream()
+                .filter(old -> old.state() != FlowState.PENDING_REMOVE)
+                .map(old -> old.rule().owner())
+                .filter(not(rule.owner()::equals)))
         .distinct()
         .map(owner -> "replaces a rule of " + owner + " with the same table, priority and match")
         .toList();
@@ -327,9 +320,8 @@ public record FlowRules(
   public List<FlowKey> keysOf(String owner) {
     return state.switches(Optional.empty()).stream()
         .flatMap(dpid -> state.view().flows(dpid).stream())
-        .filter(
-            entry ->
-                entry.rule().owner().equals(owner) && entry.state() != FlowState.PENDING_REMOVE)
+        .filter(entry ->
+            entry.rule().owner().equals(owner) && entry.state() != FlowState.PENDING_REMOVE)
         .map(entry -> entry.rule().key())
         .toList();
   }
@@ -358,15 +350,13 @@ public record FlowRules(
           found
               .on(key.dpid())
               .map(flow -> flow.rule())
-              .filter(
-                  rule ->
-                      rule.match().equals(key.match())
-                          && !rule.key().equals(key)
-                          && !rule.isTableMiss())
-              .map(
-                  rule ->
-                      ". A rule with this match has table %d and priority %d"
-                          .formatted(rule.table(), rule.priority()))
+              .filter(rule ->
+                  rule.match().equals(key.match())
+                      && !rule.key().equals(key)
+                      && !rule.isTableMiss())
+              .map(rule ->
+                  ". A rule with this match has table %d and priority %d"
+                      .formatted(rule.table(), rule.priority()))
               .findFirst()
               .orElse(
                   key.match().equals(Match.ANY)

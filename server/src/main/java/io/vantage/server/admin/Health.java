@@ -34,14 +34,13 @@ public record Health(List<String> reasons) {
       log.leadership()
           .leader()
           .filter(leader -> cluster.connectivity().isCut(cluster.local(), leader))
-          .ifPresent(
-              leader ->
-                  reasons.add(
-                      cluster.local()
-                          + " cannot reach "
-                          + leader
-                          + ", the leader of partition "
-                          + log.id()));
+          .ifPresent(leader ->
+              reasons.add(
+                  cluster.local()
+                      + " cannot reach "
+                      + leader
+                      + ", the leader of partition "
+                      + log.id()));
       log.fault().ifPresent(fault -> reasons.add("partition " + log.id() + ": " + fault));
       if (log.lags() && cluster.isOperational()) {
         reasons.add("partition " + log.id() + " is far behind its leader");

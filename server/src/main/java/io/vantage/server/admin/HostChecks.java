@@ -158,15 +158,13 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
     return replyProbes
         .flatMap(probes -> probes.probe(probe).exceptionally(error -> Optional.empty()).join())
         .map(ReplyProbes.Reply::nextHop)
-        .filter(
-            next ->
-                !traffic.to().mac().equals(Optional.of(next))
-                    && !hosts.state().topology().hostsWith(next).isEmpty())
-        .flatMap(
-            next ->
-                Problem.unknown(
-                    "%s uses %s as its gateway, and a trace cannot follow a packet through a host"
-                        .formatted(label(probe.host().mac()), label(next))));
+        .filter(next ->
+            !traffic.to().mac().equals(Optional.of(next))
+                && !hosts.state().topology().hostsWith(next).isEmpty())
+        .flatMap(next ->
+            Problem.unknown(
+                "%s uses %s as its gateway, and a trace cannot follow a packet through a host"
+                    .formatted(label(probe.host().mac()), label(next))));
   }
 
   /** Sends the receiver a packet like the one that the rules deliver. */
@@ -219,11 +217,10 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
           "no program on %s accepts connections to TCP port %d".formatted(host, probe.tcpPort()),
           at);
     }
-    return lostArp.flatMap(
-        lost ->
-            Problem.unknown(
-                "it works only while %s has an entry in its ARP table, since %s"
-                    .formatted(host, lost.cause())));
+    return lostArp.flatMap(lost ->
+        Problem.unknown(
+            "it works only while %s has an entry in its ARP table, since %s"
+                .formatted(host, lost.cause())));
   }
 
   private Optional<Problem> explainSilence(

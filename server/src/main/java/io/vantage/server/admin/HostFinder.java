@@ -73,12 +73,11 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
   /** Returns what the inventory says about a resolved host. */
   public Optional<DeclaredHost> declaration(HostName resolved) {
     return DeclaredHost.all(state.view()).stream()
-        .filter(
-            host ->
-                resolved
-                    .mac()
-                    .map(host.mac()::equals)
-                    .orElse(host.address().equals(resolved.address())))
+        .filter(host ->
+            resolved
+                .mac()
+                .map(host.mac()::equals)
+                .orElse(host.address().equals(resolved.address())))
         .findFirst();
   }
 
@@ -131,10 +130,9 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
         Maps.toMap(used.keySet(), address -> resolve(HostName.parse(used.get(address)), names));
     search(owners.values());
     return unanswered(owners.keySet(), address -> confirm(owners.get(address), address)).stream()
-        .map(
-            address ->
-                "Vantage cannot confirm that %s has the address %s, which was used for its name. If it has another address now, write that one"
-                    .formatted(used.get(address), InetAddresses.toAddrString(address)))
+        .map(address ->
+            "Vantage cannot confirm that %s has the address %s, which was used for its name. If it has another address now, write that one"
+                .formatted(used.get(address), InetAddresses.toAddrString(address)))
         .toList();
   }
 
@@ -181,9 +179,8 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
     search(List.of(host));
     return resolve(host, state.names())
         .mac()
-        .orElseGet(
-            () ->
-                find(host, known -> ApiException.notFound("no host " + host + ". " + known)).mac());
+        .orElseGet(() ->
+            find(host, known -> ApiException.notFound("no host " + host + ". " + known)).mac());
   }
 
   /**

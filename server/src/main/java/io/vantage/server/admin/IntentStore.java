@@ -80,12 +80,11 @@ public record IntentStore(ReplicatedState state) {
 
   /** Operators may change all intents, and apps only their own. */
   private void requireOwner(String name, Optional<String> app) {
-    app.ifPresent(
-        owner ->
-            state
-                .view()
-                .state(keyOf(name))
-                .ifPresent(stored -> IntentCodec.decode(stored.value()).requireOwner(owner, name)));
+    app.ifPresent(owner ->
+        state
+            .view()
+            .state(keyOf(name))
+            .ifPresent(stored -> IntentCodec.decode(stored.value()).requireOwner(owner, name)));
   }
 
   public Commit remove(String name, Optional<String> app) {

@@ -150,14 +150,13 @@ public final class MissingReferences {
             view.groups(dpid).stream()
                 .flatMap(entry -> entry.group().buckets().stream())
                 .flatMap(bucket -> bucket.actions().stream()))
-        .forEach(
-            action -> {
-              if (action instanceof Action.Resubmit resubmit) {
-                tables.add(resubmit.table());
-              } else if (action instanceof Action.Conntrack conntrack) {
-                conntrack.table().ifPresent(tables::add);
-              }
-            });
+        .forEach(action -> {
+          if (action instanceof Action.Resubmit resubmit) {
+            tables.add(resubmit.table());
+          } else if (action instanceof Action.Conntrack conntrack) {
+            conntrack.table().ifPresent(tables::add);
+          }
+        });
     return tables;
   }
 }

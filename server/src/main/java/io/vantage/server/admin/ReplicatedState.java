@@ -130,13 +130,12 @@ public record ReplicatedState(Cluster cluster, Network network) {
   public void awaitApplied(List<Commit> commits, Duration timeout) {
     commits.forEach(commit -> requireKnown(commit.partition()));
     Maps.toMap(commits, commit -> applied(commit, timeout))
-        .forEach(
-            (commit, applied) ->
-                Await.result(
-                    applied,
-                    timeout.plusSeconds(1),
-                    "this replica has not applied %s within %d ms"
-                        .formatted(commit, timeout.toMillis())));
+        .forEach((commit, applied) ->
+            Await.result(
+                applied,
+                timeout.plusSeconds(1),
+                "this replica has not applied %s within %d ms"
+                    .formatted(commit, timeout.toMillis())));
   }
 
   CompletableFuture<Void> applied(Commit commit, Duration timeout) {

@@ -108,11 +108,10 @@ public final class SeerControl {
     return askElector(STATUS, Rpc.EMPTY).partitions().stream()
         .filter(each -> each.summary().id().equals(partition))
         .findFirst()
-        .orElseThrow(
-            () ->
-                ApiException.notFound(
-                    "SEER has no decision about %s yet. The strategy is %s"
-                        .formatted(partition, status().strategy())));
+        .orElseThrow(() ->
+            ApiException.notFound(
+                "SEER has no decision about %s yet. The strategy is %s"
+                    .formatted(partition, status().strategy())));
   }
 
   /** Waits for a newer round than the one with the given time. */

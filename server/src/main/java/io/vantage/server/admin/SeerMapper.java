@@ -64,13 +64,12 @@ public final class SeerMapper {
   static HistoryResponse history(List<ResponseTimeHistory.Sample> samples, double nowMillis) {
     return new HistoryResponse(
         samples.stream()
-            .map(
-                each ->
-                    new ResponseTimeSample(
-                        Math.round(nowMillis - each.atMillis()),
-                        rounded(each.measuredMillis()),
-                        rounded(each.predictedMillis()),
-                        rounded(each.baselineMillis())))
+            .map(each ->
+                new ResponseTimeSample(
+                    Math.round(nowMillis - each.atMillis()),
+                    rounded(each.measuredMillis()),
+                    rounded(each.predictedMillis()),
+                    rounded(each.baselineMillis())))
             .toList());
   }
 
@@ -80,36 +79,30 @@ public final class SeerMapper {
     round
         .situation()
         .partitions()
-        .forEach(
-            (id, state) ->
-                partitions.add(
-                    new PartitionInRound(
-                        id,
-                        state.leader(),
-                        state.targets(),
-                        state.switches().stream().sorted().toList(),
-                        rounded(round.pausesMillis().getOrDefault(id, Double.NaN)))));
+        .forEach((id, state) ->
+            partitions.add(
+                new PartitionInRound(
+                    id,
+                    state.leader(),
+                    state.targets(),
+                    state.switches().stream().sorted().toList(),
+                    rounded(round.pausesMillis().getOrDefault(id, Double.NaN)))));
     return new RoundResponse(
         round.timeMillis(),
         round.observations().stream()
-            .map(
-                each ->
-                    measurements(
-                        each,
-                        round.silent(),
-                        round.situation().sick(),
-                        round.situation().nowMillis()))
+            .map(each ->
+                measurements(
+                    each, round.silent(), round.situation().sick(), round.situation().nowMillis()))
             .toList(),
         partitions,
         round.commits().stream()
             .filter(each -> each.roundMillis() > afterMillis)
-            .map(
-                each ->
-                    new CommitDelay(
-                        each.report().partition(),
-                        each.source(),
-                        each.report().leader(),
-                        each.report().delayMillis()))
+            .map(each ->
+                new CommitDelay(
+                    each.report().partition(),
+                    each.source(),
+                    each.report().leader(),
+                    each.report().delayMillis()))
             .toList());
   }
 
@@ -129,12 +122,11 @@ public final class SeerMapper {
         summary(explanation, nowMillis),
         explanation.candidates().stream().map(SeerMapper::candidate).toList(),
         explanation.moves().stream()
-            .map(
-                move ->
-                    new PastMove(
-                        rounded(nowMillis - move.atMillis()),
-                        decision(move.decision()),
-                        rounded(move.pauseMillis())))
+            .map(move ->
+                new PastMove(
+                    rounded(nowMillis - move.atMillis()),
+                    decision(move.decision()),
+                    rounded(move.pauseMillis())))
             .toList());
   }
 

@@ -69,12 +69,11 @@ public record SettingNames(HostFinder hosts) {
 
   private String resolveLine(String line, Names names) {
     return PAIR.matcher(line)
-        .replaceAll(
-            pair ->
-                Matcher.quoteReplacement(
-                    Stream.of(pair.group(2).split(",", -1))
-                        .map(value -> resolveValue(pair.group(1), value, line, names))
-                        .collect(Collectors.joining(",", pair.group(1) + "=", ""))));
+        .replaceAll(pair ->
+            Matcher.quoteReplacement(
+                Stream.of(pair.group(2).split(",", -1))
+                    .map(value -> resolveValue(pair.group(1), value, line, names))
+                    .collect(Collectors.joining(",", pair.group(1) + "=", ""))));
   }
 
   private String resolveValue(String key, String value, String line, Names names) {
@@ -105,10 +104,9 @@ public record SettingNames(HostFinder hosts) {
       case "port" -> sw.map(own -> PortNumbers.text(names.port(names.switchId(own), name).port()));
       case "to", "via" ->
           idOf("port", name, line, names)
-              .or(
-                  () ->
-                      Optional.of(
-                          hosts.addressOf(name, /* isV4= */ !IPV6_ADDRESS.matcher(line).find())));
+              .or(() ->
+                  Optional.of(
+                      hosts.addressOf(name, /* isV4= */ !IPV6_ADDRESS.matcher(line).find())));
       case "hosts" -> Optional.of(hosts.macOf(HostName.parse(name)).toString());
       default -> addressOf(hosts.resolve(HostName.parse(name), names));
     };

@@ -79,15 +79,14 @@ public record SwitchAccess(
             .toList();
     return uncontrolled.stream()
         .findFirst()
-        .map(
-            first ->
-                "switch %s, because it %s%s"
-                    .formatted(
-                        first,
-                        hasMaster.test(first) ? "does not answer" : "has no master",
-                        uncontrolled.size() == 1
-                            ? ""
-                            : ", and on " + (uncontrolled.size() - 1) + " more"));
+        .map(first ->
+            "switch %s, because it %s%s"
+                .formatted(
+                    first,
+                    hasMaster.test(first) ? "does not answer" : "has no master",
+                    uncontrolled.size() == 1
+                        ? ""
+                        : ", and on " + (uncontrolled.size() - 1) + " more"));
   }
 
   /** Returns a warning if some switches have only ever been connected to a single replica. */
@@ -128,12 +127,8 @@ public record SwitchAccess(
 
   private String setControllerCommand() {
     return state.cluster().members().stream()
-        .map(
-            replica ->
-                (openflow.tls().isPresent() ? "ssl:" : "tcp:")
-                    + replica.host()
-                    + ":"
-                    + openflow.port())
+        .map(replica ->
+            (openflow.tls().isPresent() ? "ssl:" : "tcp:") + replica.host() + ":" + openflow.port())
         .collect(joining(" ", "ovs-vsctl set-controller BRIDGE ", ""));
   }
 

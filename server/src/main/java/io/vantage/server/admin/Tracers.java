@@ -51,11 +51,10 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
                 .read(Set.of(dpid), fresh || state.view().flowCount(dpid) < MANY_RULES)
                 .on(dpid)
                 .filter(FlowCounters::isFullyDecoded)
-                .map(
-                    flow ->
-                        flow.rule().toBuilder()
-                            .owner(apps.local.asAdded(flow.rule()).owner())
-                            .build()));
+                .map(flow ->
+                    flow.rule().toBuilder()
+                        .owner(apps.local.asAdded(flow.rule()).owner())
+                        .build()));
   }
 
   /** Returns whether a running app may forward the packets that match no rule. */
@@ -63,10 +62,9 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
     return !remoteForwarders().isEmpty()
         || apps.list().entrySet().stream()
             .filter(app -> app.getValue().run())
-            .anyMatch(
-                app ->
-                    !app.getValue().isBuiltIn()
-                        || BuiltInApps.create(app.getKey()).isFallbackPacketHandler());
+            .anyMatch(app ->
+                !app.getValue().isBuiltIn()
+                    || BuiltInApps.create(app.getKey()).isFallbackPacketHandler());
   }
 
   /** Returns the remote apps that receive packets. A trace cannot follow what they do. */

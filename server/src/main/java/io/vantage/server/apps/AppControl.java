@@ -158,13 +158,11 @@ public final class AppControl implements AutoCloseable {
     }
     network
         .submit(stop)
-        .whenComplete(
-            (receipt, error) -> {
-              if (error != null
-                  && !(Throwables.getRootCause(error) instanceof StaleVersionException)) {
-                LOG.error("could not stop app {} on all replicas", name, error);
-              }
-            });
+        .whenComplete((receipt, error) -> {
+          if (error != null && !(Throwables.getRootCause(error) instanceof StaleVersionException)) {
+            LOG.error("could not stop app {} on all replicas", name, error);
+          }
+        });
   }
 
   /**
@@ -204,10 +202,8 @@ public final class AppControl implements AutoCloseable {
         + others.stream()
             .sorted()
             .filter(BuiltInApps.names()::contains)
-            .filter(
-                app ->
-                    BuiltInApps.isForwarder(app)
-                        || BuiltInApps.create(app).requires().contains(name))
+            .filter(app ->
+                BuiltInApps.isForwarder(app) || BuiltInApps.create(app).requires().contains(name))
             .findFirst()
             .orElse("APP");
   }
@@ -346,14 +342,11 @@ public final class AppControl implements AutoCloseable {
   public CompletableFuture<Map<String, AppsOnReplica>> status() {
     return STATUS
         .callAll(cluster, Rpc.EMPTY, STATUS_TIMEOUT)
-        .thenApply(
-            responses -> {
-              Map<String, AppsOnReplica> all = new TreeMap<>();
-              cluster
-                  .ids()
-                  .forEach(id -> all.put(id.name(), responses.getOrDefault(id, UNREACHABLE)));
-              return all;
-            });
+        .thenApply(responses -> {
+          Map<String, AppsOnReplica> all = new TreeMap<>();
+          cluster.ids().forEach(id -> all.put(id.name(), responses.getOrDefault(id, UNREACHABLE)));
+          return all;
+        });
   }
 
   /** Returns the status of an app on this replica, if it knows the app. */
@@ -399,11 +392,10 @@ public final class AppControl implements AutoCloseable {
         reconciler.desired(name).stream()
             .flatMap(app -> app.earlier().stream())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CommandRejectedException(
-                        "app %s has no earlier version. A version that fails to start is never kept, so it needs no rollback"
-                            .formatted(name)));
+            .orElseThrow(() ->
+                new CommandRejectedException(
+                    "app %s has no earlier version. A version that fails to start is never kept, so it needs no rollback"
+                        .formatted(name)));
     return network
         .change(() -> installCommand(name, before))
         .thenApply(receipt -> new Installed(name, before, receipt));

@@ -185,14 +185,13 @@ final class AppReconciler implements AutoCloseable {
   }
 
   private void subscribe() {
-    view.subscribe(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.ConfigurationChanged changed
-                  && DesiredApp.appOf(changed.key()).isPresent()
-              || event instanceof NetworkEvent.PartitionRestored) {
-            schedule(0, () -> reconcile(0));
-          }
-        });
+    view.subscribe((partition, index, event) -> {
+      if (event instanceof NetworkEvent.ConfigurationChanged changed
+              && DesiredApp.appOf(changed.key()).isPresent()
+          || event instanceof NetworkEvent.PartitionRestored) {
+        schedule(0, () -> reconcile(0));
+      }
+    });
     Runnable tick = () -> reconcile(CHECK_SECONDS);
     schedule(0, () -> worker.scheduleWithFixedDelay(tick, 0, CHECK_SECONDS, TimeUnit.SECONDS));
   }
@@ -215,10 +214,8 @@ final class AppReconciler implements AutoCloseable {
         .flatMap(DesiredApp::parse)
         // The stored state may name a built-in app of an earlier release.
         .filter(app -> isBuiltIn || !app.isBuiltIn())
-        .or(
-            () ->
-                Optional.of(DesiredApp.builtIn(configured.contains(name)))
-                    .filter(any -> isBuiltIn));
+        .or(() ->
+            Optional.of(DesiredApp.builtIn(configured.contains(name))).filter(any -> isBuiltIn));
   }
 
   /** Returns the desired state of all built-in and installed apps. */
@@ -259,10 +256,9 @@ final class AppReconciler implements AutoCloseable {
     }
     return desired().entrySet().stream()
         .filter(app -> unavailable.contains(app.getValue().release().sha256()))
-        .map(
-            app ->
-                "the jar of app %s is missing or damaged, and no other replica provides it. Install the app again"
-                    .formatted(app.getKey()))
+        .map(app ->
+            "the jar of app %s is missing or damaged, and no other replica provides it. Install the app again"
+                .formatted(app.getKey()))
         .toList();
   }
 
@@ -271,14 +267,11 @@ final class AppReconciler implements AutoCloseable {
     Map<String, AppStatistics> statistics = apps.statistics();
     Map<String, AppOnReplica> all = new TreeMap<>();
     // Apps that run without a desired state are remote apps.
-    statistics.forEach(
-        (name, counters) ->
-            all.put(
-                name, AppOnReplica.of(State.RUNNING, 0, "", "", "", Optional.of(counters), log)));
+    statistics.forEach((name, counters) ->
+        all.put(name, AppOnReplica.of(State.RUNNING, 0, "", "", "", Optional.of(counters), log)));
     desired()
-        .forEach(
-            (name, app) ->
-                all.put(name, status(name, app, Optional.ofNullable(statistics.get(name)))));
+        .forEach((name, app) ->
+            all.put(name, status(name, app, Optional.ofNullable(statistics.get(name)))));
     return all;
   }
 
@@ -338,11 +331,10 @@ final class AppReconciler implements AutoCloseable {
     // The jars of stopped apps and of earlier releases are fetched too, because the replicas that
     // have them may leave the cluster.
     Set<String> missing = new HashSet<>();
-    desired.forEach(
-        (name, app) ->
-            app.releases()
-                .filter(release -> !jars.has(release.sha256()) && missing.add(release.sha256()))
-                .forEach(release -> fetch(name, release)));
+    desired.forEach((name, app) ->
+        app.releases()
+            .filter(release -> !jars.has(release.sha256()) && missing.add(release.sha256()))
+            .forEach(release -> fetch(name, release)));
     unavailable.retainAll(missing);
     hasAllJars =
         desired.values().stream().noneMatch(app -> missing.contains(app.release().sha256()));
@@ -408,17 +400,16 @@ final class AppReconciler implements AutoCloseable {
       return;
     }
     jars.fetch(desired.sha256(), desired.size())
-        .whenComplete(
-            (done, error) -> {
-              if (error == null) {
-                fetching.remove(desired.sha256());
-                schedule(0, () -> reconcile(0));
-              } else {
-                unavailable.add(desired.sha256());
-                LOG.warn("could not fetch the jar of app {}: {}", name, error.getMessage());
-                schedule(RETRY_SECONDS, () -> fetching.remove(desired.sha256()));
-              }
-            });
+        .whenComplete((done, error) -> {
+          if (error == null) {
+            fetching.remove(desired.sha256());
+            schedule(0, () -> reconcile(0));
+          } else {
+            unavailable.add(desired.sha256());
+            LOG.warn("could not fetch the jar of app {}: {}", name, error.getMessage());
+            schedule(RETRY_SECONDS, () -> fetching.remove(desired.sha256()));
+          }
+        });
   }
 
   /** Stops reconciling. The apps keep running. */

@@ -63,16 +63,11 @@ public final class BuiltInApps {
               + " cannot run together, because each of them forwards all packets");
     }
     return apps.stream()
-        .flatMap(
-            app ->
-                app.requires().stream()
-                    .filter(other -> !names.contains(other))
-                    .map(
-                        other ->
-                            app.name()
-                                + " cannot run without "
-                                + other
-                                + ", which delivers its packets"))
+        .flatMap(app ->
+            app.requires().stream()
+                .filter(other -> !names.contains(other))
+                .map(other ->
+                    app.name() + " cannot run without " + other + ", which delivers its packets"))
         .findFirst();
   }
 

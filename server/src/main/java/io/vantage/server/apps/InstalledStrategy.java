@@ -155,18 +155,17 @@ final class InstalledStrategy implements Strategy {
     Map<Ranking, List<Candidate>> candidates = new HashMap<>();
     situation
         .partitions()
-        .forEach(
-            (id, state) -> {
-              for (Optional<ReplicaId> excluded :
-                  List.of(Optional.<ReplicaId>empty(), state.leader())) {
-                candidates.put(
-                    new Ranking(id, excluded),
-                    app.candidates(id, excluded).stream()
-                        .limit(members.size())
-                        .map(this::validated)
-                        .toList());
-              }
-            });
+        .forEach((id, state) -> {
+          for (Optional<ReplicaId> excluded :
+              List.of(Optional.<ReplicaId>empty(), state.leader())) {
+            candidates.put(
+                new Ranking(id, excluded),
+                app.candidates(id, excluded).stream()
+                    .limit(members.size())
+                    .map(this::validated)
+                    .toList());
+          }
+        });
     Map<Commit, Double> delays = new HashMap<>();
     for (Commit each : requestedDelays) {
       delays.put(each, millis(app.commitDelay(each.partition, each.source, each.leader)));

@@ -154,16 +154,15 @@ public final class Jars implements AutoCloseable {
   private CompletableFuture<byte[]> chunk(Position position) {
     // This must not use the download threads, or two replicas that download from each other could
     // deadlock.
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return MoreFiles.asByteSource(file(position.sha256))
-                .slice(position.offset, CHUNK_BYTES)
-                .read();
-          } catch (IOException e) {
-            return new byte[0];
-          }
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return MoreFiles.asByteSource(file(position.sha256))
+            .slice(position.offset, CHUNK_BYTES)
+            .read();
+      } catch (IOException e) {
+        return new byte[0];
+      }
+    });
   }
 
   private CompletableFuture<Rpc.Empty> storeFrom(ReplicaId from, Position end) {
@@ -180,16 +179,13 @@ public final class Jars implements AutoCloseable {
     int needed = members / 2 + 1;
     return STORE
         .callMajority(cluster, request, REPLICATE_TIMEOUT)
-        .thenAccept(
-            answers -> {
-              int copies =
-                  1 + Collections.frequency(answers.values(), true); // including this replica
-              if (copies < needed) {
-                throw new TooFewReplicasException(
-                    "%d of %d replicas have the jar, %d are needed"
-                        .formatted(copies, members, needed));
-              }
-            });
+        .thenAccept(answers -> {
+          int copies = 1 + Collections.frequency(answers.values(), true); // including this replica
+          if (copies < needed) {
+            throw new TooFewReplicasException(
+                "%d of %d replicas have the jar, %d are needed".formatted(copies, members, needed));
+          }
+        });
   }
 
   /** Stores a jar on this replica and on a majority. Fails like {@link #replicate}. */
@@ -202,10 +198,8 @@ public final class Jars implements AutoCloseable {
   public CompletableFuture<byte[]> of(Release app) {
     return read(app.sha256())
         .map(CompletableFuture::completedFuture)
-        .orElseGet(
-            () ->
-                fetch(app.sha256(), app.size())
-                    .thenApply(done -> read(app.sha256()).orElseThrow()));
+        .orElseGet(() ->
+            fetch(app.sha256(), app.size()).thenApply(done -> read(app.sha256()).orElseThrow()));
   }
 
   /** Fetches a jar from any replica that has it, unless it is already here. */

@@ -187,19 +187,18 @@ public final class JsonSettings implements AppSettingsReader {
   static void requireSameTypes(String text, ObjectNode defaults) {
     object(text)
         .properties()
-        .forEach(
-            each -> {
-              JsonNode byDefault = defaults.path(each.getKey());
-              if (byDefault.isMissingNode()) {
-                throw new InvalidSettingException(
-                    each.getKey(),
-                    "is unknown. The settings are "
-                        + String.join(", ", Lists.newArrayList(defaults.fieldNames())));
-              } else if (!byDefault.isNull()
-                  && byDefault.getNodeType() != each.getValue().getNodeType()) {
-                throw new InvalidSettingException(
-                    each.getKey(), "must have the same type as its default, " + byDefault);
-              }
-            });
+        .forEach(each -> {
+          JsonNode byDefault = defaults.path(each.getKey());
+          if (byDefault.isMissingNode()) {
+            throw new InvalidSettingException(
+                each.getKey(),
+                "is unknown. The settings are "
+                    + String.join(", ", Lists.newArrayList(defaults.fieldNames())));
+          } else if (!byDefault.isNull()
+              && byDefault.getNodeType() != each.getValue().getNodeType()) {
+            throw new InvalidSettingException(
+                each.getKey(), "must have the same type as its default, " + byDefault);
+          }
+        });
   }
 }

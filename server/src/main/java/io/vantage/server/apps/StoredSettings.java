@@ -45,12 +45,11 @@ public record StoredSettings(
   public ObjectNode get() {
     return defaults
         .map(known -> JsonSettings.complete(text(), known))
-        .orElseGet(
-            () ->
-                remoteDefaults
-                    .map(ObjectNode::deepCopy)
-                    .orElseGet(JsonNodeFactory.instance::objectNode)
-                    .setAll(withoutOldKeys(text())));
+        .orElseGet(() ->
+            remoteDefaults
+                .map(ObjectNode::deepCopy)
+                .orElseGet(JsonNodeFactory.instance::objectNode)
+                .setAll(withoutOldKeys(text())));
   }
 
   /**
@@ -98,24 +97,20 @@ public record StoredSettings(
   /** Changes some settings, and keeps concurrent changes to others. Fails like {@link #replace}. */
   public CompletableFuture<Receipt> adjust(ObjectNode some) {
     // Defaults are not stored, so that unset values follow the defaults of the running version.
-    return change(
-        before ->
-            defaults
-                .map(known -> JsonSettings.stored(before, known))
-                .orElseGet(() -> withoutOldKeys(before))
-                .setAll(some)
-                .toString());
+    return change(before ->
+        defaults
+            .map(known -> JsonSettings.stored(before, known))
+            .orElseGet(() -> withoutOldKeys(before))
+            .setAll(some)
+            .toString());
   }
 
   private CompletableFuture<Receipt> change(UnaryOperator<String> change) {
     return network
         .change(() -> new InitializeConfiguration(key(), "{}"))
-        .thenComposeAsync(
-            done ->
-                network.change(
-                    () ->
-                        validatedCommand(
-                            change))); // on another thread, because it runs code of the app
+        .thenComposeAsync(done ->
+            network.change(() ->
+                validatedCommand(change))); // on another thread, because it runs code of the app
   }
 
   /**

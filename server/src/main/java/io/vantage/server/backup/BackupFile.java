@@ -162,12 +162,11 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
     Set<String> present =
         jars.stream().map(jar -> Hashing.sha256().hashBytes(jar).toString()).collect(toSet());
     installed(state)
-        .forEach(
-            (name, app) ->
-                checkArgument(
-                    app.releases().allMatch(each -> present.contains(each.sha256())),
-                    "lacks the jar of app %s",
-                    name));
+        .forEach((name, app) ->
+            checkArgument(
+                app.releases().allMatch(each -> present.contains(each.sha256())),
+                "lacks the jar of app %s",
+                name));
     return this;
   }
 
@@ -176,11 +175,9 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
     Map<String, DesiredApp> apps = new TreeMap<>();
     state
         .configuration()
-        .forEach(
-            (key, text) ->
-                DesiredApp.appOf(key)
-                    .ifPresent(
-                        name -> DesiredApp.parse(text).ifPresent(app -> apps.put(name, app))));
+        .forEach((key, text) ->
+            DesiredApp.appOf(key)
+                .ifPresent(name -> DesiredApp.parse(text).ifPresent(app -> apps.put(name, app))));
     return Maps.filterValues(apps, app -> !app.isBuiltIn());
   }
 }

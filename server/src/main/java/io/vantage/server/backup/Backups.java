@@ -95,18 +95,17 @@ public record Backups(
     DesiredState state = read(stale);
     List<byte[]> jars = new ArrayList<>();
     BackupFile.installed(state)
-        .forEach(
-            (name, app) -> {
-              String missing = "no replica provides the jar of app " + name;
-              for (Release release : app.releases().distinct().toList()) {
-                CompletableFuture<byte[]> jar =
-                    apps.jars
-                        .of(release)
-                        .exceptionallyCompose(
-                            e -> CompletableFuture.failedFuture(ApiException.unavailable(missing)));
-                jars.add(Await.result(jar, TIMEOUT, missing));
-              }
-            });
+        .forEach((name, app) -> {
+          String missing = "no replica provides the jar of app " + name;
+          for (Release release : app.releases().distinct().toList()) {
+            CompletableFuture<byte[]> jar =
+                apps.jars
+                    .of(release)
+                    .exceptionallyCompose(
+                        e -> CompletableFuture.failedFuture(ApiException.unavailable(missing)));
+            jars.add(Await.result(jar, TIMEOUT, missing));
+          }
+        });
     return new BackupFile(created, state, jars);
   }
 

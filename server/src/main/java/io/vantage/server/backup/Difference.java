@@ -69,16 +69,13 @@ public final class Difference {
 
     Stream<ItemChange> changes(Edit edit) {
       return of(edit).keySet().stream()
-          .map(
-              key -> {
-                var differing = items.entriesDiffering().get(key);
-                V before = differing == null ? removed().get(key) : differing.leftValue();
-                V after =
-                    differing == null
-                        ? items.entriesOnlyOnRight().get(key)
-                        : differing.rightValue();
-                return new ItemChange(edit, name.apply(key), format(before), format(after));
-              });
+          .map(key -> {
+            var differing = items.entriesDiffering().get(key);
+            V before = differing == null ? removed().get(key) : differing.leftValue();
+            V after =
+                differing == null ? items.entriesOnlyOnRight().get(key) : differing.rightValue();
+            return new ItemChange(edit, name.apply(key), format(before), format(after));
+          });
     }
 
     private Optional<String> format(V value) {

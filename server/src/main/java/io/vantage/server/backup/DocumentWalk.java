@@ -38,9 +38,8 @@ final class DocumentWalk {
   void fields(String path, JsonNode object, BiConsumer<String, JsonNode> reader) {
     checkArgument(
         object.isObject() || object.isNull(), "must be an object, got %s", Types.kind(object));
-    object.forEachEntry(
-        (name, value) ->
-            at(path.isEmpty() ? name : path + "." + name, () -> reader.accept(name, value)));
+    object.forEachEntry((name, value) ->
+        at(path.isEmpty() ? name : path + "." + name, () -> reader.accept(name, value)));
   }
 
   /** Runs a step. If the step rejects its input, the error is recorded for this path. */

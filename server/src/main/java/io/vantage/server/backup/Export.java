@@ -91,12 +91,11 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
   static Map<String, Intent> intents(DesiredState state) {
     Map<String, Intent> all = new TreeMap<>();
     Maps.filterKeys(state.entries(), Export::isIntent)
-        .forEach(
-            (key, text) -> {
-              if (IntentCodec.decode(text).app().isEmpty()) {
-                all.put(key.key(), intent(key.key(), text));
-              }
-            });
+        .forEach((key, text) -> {
+          if (IntentCodec.decode(text).app().isEmpty()) {
+            all.put(key.key(), intent(key.key(), text));
+          }
+        });
     return all;
   }
 
@@ -128,9 +127,8 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
             Comparator.comparingInt((Map.Entry<FlowRule, ObjectNode> it) -> it.getKey().table())
                 .thenComparingInt(it -> -it.getKey().priority())
                 .thenComparing(it -> it.getValue().path("match").asText()))
-        .forEach(
-            it ->
-                sectionOf.apply(it.getKey().dpid()).withArrayProperty("flows").add(it.getValue()));
+        .forEach(it ->
+            sectionOf.apply(it.getKey().dpid()).withArrayProperty("flows").add(it.getValue()));
     return all;
   }
 
@@ -152,10 +150,8 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     json.put("match", MatchText.text(rule.match()));
     json.put("actions", ActionText.text(rule.actions()));
     json.properties()
-        .removeIf(
-            it ->
-                !it.getKey().equals("priority")
-                    && it.getValue().equals(DEFAULT_RULE.get(it.getKey())));
+        .removeIf(it ->
+            !it.getKey().equals("priority") && it.getValue().equals(DEFAULT_RULE.get(it.getKey())));
     return rule.match().equals(Match.ANY) ? json.without("match") : json;
   }
 

@@ -192,11 +192,10 @@ enum Notation {
     return IntStream.range(0, lines.length)
         .boxed()
         .sorted(Comparator.comparingInt(i -> lines[i]))
-        .map(
-            i ->
-                new FieldError(
-                    "line " + Math.max(1, lines[i]) + ", " + errors.get(i).field(),
-                    errors.get(i).rule()))
+        .map(i ->
+            new FieldError(
+                "line " + Math.max(1, lines[i]) + ", " + errors.get(i).field(),
+                errors.get(i).rule()))
         .toList();
   }
 

@@ -194,8 +194,8 @@ final class CommandCatalog {
             SUMMARY
                 + """
 
-            Usage: vantage COMMAND [OPTIONS]. For details and an example, type 'vantage COMMAND --help'.
-            """);
+                Usage: vantage COMMAND [OPTIONS]. For details and an example, type 'vantage COMMAND --help'.
+                """);
     for (CommandGroup group : CommandGroup.values()) {
       text.append(group == CommandGroup.START ? "" : "\n").append(group.heading).append(":\n");
       for (Class<?> type : in(group)) {

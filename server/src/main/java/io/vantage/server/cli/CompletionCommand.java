@@ -103,14 +103,13 @@ final class CompletionCommand extends LocalCommand {
   private static void addCommand(String path, CommandSpec command, Multimap<String, String> table) {
     command
         .subcommands()
-        .forEach(
-            (name, child) -> {
-              if (!child.getCommandSpec().usageMessage().hidden()
-                  || CommandCatalog.RARELY_USED.contains(name)) {
-                table.put(path, child.getCommandName());
-                addCommand(path + " " + name, child.getCommandSpec(), table);
-              }
-            });
+        .forEach((name, child) -> {
+          if (!child.getCommandSpec().usageMessage().hidden()
+              || CommandCatalog.RARELY_USED.contains(name)) {
+            table.put(path, child.getCommandName());
+            addCommand(path + " " + name, child.getCommandSpec(), table);
+          }
+        });
     for (OptionSpec option : Iterables.filter(command.options(), each -> !each.hidden())) {
       table.put(path, option.longestName());
       if (option.arity().min() > 0) {

@@ -125,26 +125,23 @@ public final class ApiClient {
 
   /** Returns the token that requests are sent with. */
   public String token() {
-    return atFirstReachable(
-        url ->
-            ClientCredentials.token(url, timeout)
-                .orElseThrow(() -> ClientCredentials.refusedBy(url)));
+    return atFirstReachable(url ->
+        ClientCredentials.token(url, timeout).orElseThrow(() -> ClientCredentials.refusedBy(url)));
   }
 
   private Object call(ApiCall call) {
-    return atFirstReachable(
-        url -> {
-          boolean tokenWasCached = tokensByUrl.containsKey(url);
-          try {
-            return exchange(url, call);
-          } catch (ApiException e) {
-            if (e.status() != ApiException.UNAUTHORIZED || !tokenWasCached) {
-              throw e;
-            }
-            tokensByUrl.remove(url); // A new cluster may run at this URL.
-            return exchange(url, call);
-          }
-        });
+    return atFirstReachable(url -> {
+      boolean tokenWasCached = tokensByUrl.containsKey(url);
+      try {
+        return exchange(url, call);
+      } catch (ApiException e) {
+        if (e.status() != ApiException.UNAUTHORIZED || !tokenWasCached) {
+          throw e;
+        }
+        tokensByUrl.remove(url); // A new cluster may run at this URL.
+        return exchange(url, call);
+      }
+    });
   }
 
   /** Sends a request. It throws {@link IOException} only if another replica may be tried. */

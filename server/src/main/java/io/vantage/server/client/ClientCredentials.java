@@ -120,10 +120,9 @@ public final class ClientCredentials {
   static ApiException untrusted(String url, IOException cause) {
     String reason =
         Throwables.getCausalChain(cause).stream()
-                .anyMatch(
-                    each ->
-                        each instanceof CertPathBuilderException
-                            || each instanceof CertPathValidatorException)
+                .anyMatch(each ->
+                    each instanceof CertPathBuilderException
+                        || each instanceof CertPathValidatorException)
             ? "its authority is unknown, or its certificate has expired. VANTAGE_CA must name the cluster's ca.crt"
             : "its certificate is not for this host. 'vantage certificate issue' adds one";
     return ApiException.forbidden("cannot trust " + url + ": " + reason);

@@ -85,13 +85,12 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
             .isPresent();
     if (!inFile) {
       add(loggers, console(), json ? json() : text(loggers, consoleLine(replica.name())));
-      file.ifPresent(
-          path ->
-              LoggerFactory.getLogger(LoggingSetup.class)
-                  .error(
-                      "cannot write to {}{}. Logging to standard error",
-                      path,
-                      path.toString().contains("%") ? ", which must not contain %" : ""));
+      file.ifPresent(path ->
+          LoggerFactory.getLogger(LoggingSetup.class)
+              .error(
+                  "cannot write to {}{}. Logging to standard error",
+                  path,
+                  path.toString().contains("%") ? ", which must not contain %" : ""));
     } else if (onScreen) {
       add(loggers, console(), text(loggers, SCREEN_LINE));
     }

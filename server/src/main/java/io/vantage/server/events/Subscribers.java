@@ -161,11 +161,10 @@ public final class Subscribers implements AutoCloseable {
     Runnable release = permits.acquire(Authenticator.caller(context));
     EventStream stream = new EventStream(cursor, cluster, limits.heartbeat(), out, this::wakeUp);
     streams.add(stream);
-    stream.end.whenComplete(
-        (end, failure) -> {
-          release.run();
-          streams.remove(stream);
-        });
+    stream.end.whenComplete((end, failure) -> {
+      release.run();
+      streams.remove(stream);
+    });
     HttpServer.beginEventStream(context);
     HttpServer.setIdleTimeout(context, limits.stall());
     out.setWriteListener(stream);

@@ -49,19 +49,17 @@ public final class Authenticator {
 
   public void register(RoutesConfig routes) {
     routes.beforeMatched(context -> authorize(context, minimumRole(context)));
-    routes.after(
-        context -> {
-          // Close the connection. Otherwise, a client without a token could queue many requests on
-          // it (HTTP pipelining), and keep the server busy for minutes.
-          if (caller(context).isEmpty()) {
-            context.header("Connection", "close");
-          }
-        });
-    routes.wsBeforeUpgrade(
-        context -> {
-          authorize(context, Role.OPERATOR);
-          audit.begin(context, new byte[0]).accept(HttpStatus.SWITCHING_PROTOCOLS.getCode());
-        });
+    routes.after(context -> {
+      // Close the connection. Otherwise, a client without a token could queue many requests on
+      // it (HTTP pipelining), and keep the server busy for minutes.
+      if (caller(context).isEmpty()) {
+        context.header("Connection", "close");
+      }
+    });
+    routes.wsBeforeUpgrade(context -> {
+      authorize(context, Role.OPERATOR);
+      audit.begin(context, new byte[0]).accept(HttpStatus.SWITCHING_PROTOCOLS.getCode());
+    });
   }
 
   private static Role minimumRole(Context context) {

@@ -42,12 +42,11 @@ public final class ConcurrencyLimit {
   public synchronized Runnable acquire(Optional<Token> caller) {
     boolean isFull = holders.size() >= limit;
     return tryAcquire(caller)
-        .orElseThrow(
-            () ->
-                ApiException.unavailable(
-                    isFull
-                        ? limit + " " + activity + " at this replica"
-                        : limitPerToken + " " + activity + " with this token at this replica"));
+        .orElseThrow(() ->
+            ApiException.unavailable(
+                isFull
+                    ? limit + " " + activity + " at this replica"
+                    : limitPerToken + " " + activity + " with this token at this replica"));
   }
 
   /** Takes a permit if one is free. Run the result once to release the permit. */

@@ -75,29 +75,28 @@ public final class HttpServer implements AutoCloseable {
     threads.setName("http");
     threads.setDaemon(true);
     server =
-        Javalin.create(
-            config -> {
-              config.startup.showJavalinBanner = false;
-              config.startup.startupWatcherEnabled = false;
-              config.startup.showOldJavalinVersionWarning = false;
-              config.jetty.threadPool = threads;
-              // Javalin adds Jetty's statistics to every request, but nothing reads them.
-              config.jetty.modifyServer(jetty -> jetty.setHandler((Handler) null));
-              config.jetty.addConnector(
-                  (jetty, http) -> new DirectConnector(jetty, http, bind, port, tls));
-              config.http.prefer405over404 = true;
-              config.router.ignoreTrailingSlashes = true;
-              config.routes.before(context -> checkSource(context, isOwnName, isTrustedOrigin));
-              config.routes.wsBeforeUpgrade(
-                  context -> checkSource(context, isOwnName, isTrustedOrigin));
-              routes.accept(config.routes);
-              config.routes.after(new Transfers()::send);
-              config.routes.exception(Exception.class, (e, context) -> fail(context, e));
-              config.routes.exception(
-                  HttpResponseException.class,
-                  (e, context) ->
-                      fail(context, noRouteError(e, context, config.unsafe.internalRouter)));
-            });
+        Javalin.create(config -> {
+          config.startup.showJavalinBanner = false;
+          config.startup.startupWatcherEnabled = false;
+          config.startup.showOldJavalinVersionWarning = false;
+          config.jetty.threadPool = threads;
+          // Javalin adds Jetty's statistics to every request, but nothing reads them.
+          config.jetty.modifyServer(jetty -> jetty.setHandler((Handler) null));
+          config.jetty.addConnector(
+              (jetty, http) -> new DirectConnector(jetty, http, bind, port, tls));
+          config.http.prefer405over404 = true;
+          config.router.ignoreTrailingSlashes = true;
+          config.routes.before(context -> checkSource(context, isOwnName, isTrustedOrigin));
+          config.routes.wsBeforeUpgrade(
+              context -> checkSource(context, isOwnName, isTrustedOrigin));
+          routes.accept(config.routes);
+          config.routes.after(new Transfers()::send);
+          config.routes.exception(Exception.class, (e, context) -> fail(context, e));
+          config.routes.exception(
+              HttpResponseException.class,
+              (e, context) ->
+                  fail(context, noRouteError(e, context, config.unsafe.internalRouter)));
+        });
     try {
       server.start();
     } catch (RuntimeException e) {
@@ -184,11 +183,10 @@ public final class HttpServer implements AutoCloseable {
         .forEach(each -> known.put(withoutPrefix(each.path), each.path));
     return Spelling.closest(withoutPrefix(path), known.keySet())
         .map(similar -> "Did you mean " + known.get(similar) + "?")
-        .orElseGet(
-            () ->
-                known.values().stream()
-                    .filter(each -> !each.contains("{"))
-                    .collect(Collectors.joining(", ", "Known: ", "")));
+        .orElseGet(() ->
+            known.values().stream()
+                .filter(each -> !each.contains("{"))
+                .collect(Collectors.joining(", ", "Known: ", "")));
   }
 
   private static String withoutPrefix(String path) {

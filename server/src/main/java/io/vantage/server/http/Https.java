@@ -15,14 +15,13 @@ public final class Https {
   public static SslContextFactory.Server context(Identity identity) {
     SslContextFactory.Server factory = new SslContextFactory.Server();
     use(identity.keys(), factory);
-    identity.onChange(
-        keys -> {
-          try {
-            factory.reload(same -> use(keys, same));
-          } catch (Exception e) {
-            throw new IllegalStateException("HTTPS cannot use the new certificate", e);
-          }
-        });
+    identity.onChange(keys -> {
+      try {
+        factory.reload(same -> use(keys, same));
+      } catch (Exception e) {
+        throw new IllegalStateException("HTTPS cannot use the new certificate", e);
+      }
+    });
     return factory;
   }
 

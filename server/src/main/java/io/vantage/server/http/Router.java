@@ -152,13 +152,12 @@ public final class Router {
                   () ->
                       transfers
                           .receive(context, LARGE_BODY_BYTES)
-                          .thenAccept(
-                              body ->
-                                  serveWithPermits(
-                                      context,
-                                      changes ? auditor.begin(context, body) : status -> {},
-                                      /* isSlow= */ true,
-                                      () -> handler.accept(context, body)))),
+                          .thenAccept(body ->
+                              serveWithPermits(
+                                  context,
+                                  changes ? auditor.begin(context, body) : status -> {},
+                                  /* isSlow= */ true,
+                                  () -> handler.accept(context, body)))),
           new Authenticator.MinimumRole(changes ? Role.OPERATOR : Role.VIEWER));
     }
   }
@@ -203,15 +202,13 @@ public final class Router {
   }
 
   private static void respondLater(Context context, Supplier<CompletableFuture<Void>> serving) {
-    context.future(
-        () ->
-            serving
-                .get()
-                .exceptionally(
-                    failure -> {
-                      HttpServer.fail(context, failure);
-                      return null;
-                    }));
+    context.future(() ->
+        serving
+            .get()
+            .exceptionally(failure -> {
+              HttpServer.fail(context, failure);
+              return null;
+            }));
   }
 
   /** Health checks are never limited. Streams and slow requests have limits of their own. */

@@ -177,11 +177,10 @@ final class Transfers {
     }
     ResponseWriter response =
         new ResponseWriter(context.res().getOutputStream(), first, result, share);
-    context.future(
-        () -> {
-          response.out.setWriteListener(response);
-          return response.sent.thenRun(() -> context.result(new byte[0]));
-        });
+    context.future(() -> {
+      response.out.setWriteListener(response);
+      return response.sent.thenRun(() -> context.result(new byte[0]));
+    });
   }
 
   private static final class ResponseWriter implements WriteListener {

@@ -233,9 +233,8 @@ public record LocalCluster(Path directory) {
     Files.writeString(planFile(), CHANGED);
     List<?> members =
         replicas().stream()
-            .map(
-                each ->
-                    Map.of("id", each.id(), "host", each.host(), "port", LocalReplica.RAFT_PORT))
+            .map(each ->
+                Map.of("id", each.id(), "host", each.host(), "port", LocalReplica.RAFT_PORT))
             .toList();
     for (LocalReplica replica : replicas()) {
       Map<String, Object> values = SettingsReader.values(replica.configFile());

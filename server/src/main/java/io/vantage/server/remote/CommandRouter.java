@@ -94,15 +94,14 @@ final class CommandRouter {
         };
     var unused =
         forward(request)
-            .thenAccept(
-                remoteOutcome -> {
-                  if (remoteOutcome == Outcome.TRY_AGAIN) {
-                    remoteApps.schedule(backoff.next(), retry);
-                  } else {
-                    capacity.release(cost);
-                    finish(request, remoteOutcome);
-                  }
-                });
+            .thenAccept(remoteOutcome -> {
+              if (remoteOutcome == Outcome.TRY_AGAIN) {
+                remoteApps.schedule(backoff.next(), retry);
+              } else {
+                capacity.release(cost);
+                finish(request, remoteOutcome);
+              }
+            });
   }
 
   /**
@@ -123,10 +122,9 @@ final class CommandRouter {
   private CompletableFuture<Outcome> forward(Command request) {
     return masters
         .call(request.command().dpid(), RemoteCalls.EXECUTE, request, TIMEOUT)
-        .exceptionally(
-            error ->
-                Throwables.getRootCause(error) instanceof TimeoutException
-                    ? Outcome.POSSIBLY_LOST
-                    : Outcome.TRY_AGAIN);
+        .exceptionally(error ->
+            Throwables.getRootCause(error) instanceof TimeoutException
+                ? Outcome.POSSIBLY_LOST
+                : Outcome.TRY_AGAIN);
   }
 }

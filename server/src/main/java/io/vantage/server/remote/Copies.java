@@ -85,14 +85,12 @@ final class Copies {
   boolean isVacant(String app) {
     return !active.containsKey(app)
         && announcements.values().stream()
-            .noneMatch(
-                each ->
-                    each.content.leases().stream()
-                        .anyMatch(
-                            lease ->
-                                lease.app().equals(app)
-                                    && (!lease.subscription().standby()
-                                        || each.isYoungerThan(STANDBY_LEASE_TIME))));
+            .noneMatch(each ->
+                each.content.leases().stream()
+                    .anyMatch(lease ->
+                        lease.app().equals(app)
+                            && (!lease.subscription().standby()
+                                || each.isYoungerThan(STANDBY_LEASE_TIME))));
   }
 
   /**
@@ -105,29 +103,25 @@ final class Copies {
         standbys.stream()
             .filter(each -> isVacant(each.lease.app()) && hasItsTurn(each.lease))
             .findFirst();
-    next.ifPresent(
-        standby -> {
-          Lease lease = standby.lease;
-          long previous = newest().getOrDefault(lease.app(), lease).subscription().started();
-          standby.lease =
-              new Lease(
-                  lease
-                      .subscription()
-                      .startedAt(Math.max(previous + 1, System.currentTimeMillis())),
-                  lease.home());
-          standbys.remove(standby);
-        });
+    next.ifPresent(standby -> {
+      Lease lease = standby.lease;
+      long previous = newest().getOrDefault(lease.app(), lease).subscription().started();
+      standby.lease =
+          new Lease(
+              lease.subscription().startedAt(Math.max(previous + 1, System.currentTimeMillis())),
+              lease.home());
+      standbys.remove(standby);
+    });
     return next;
   }
 
   private boolean hasItsTurn(Lease lease) {
     long earlier =
         announcements.values().stream()
-            .filter(
-                each ->
-                    each.from.compareTo(lease.home()) < 0
-                        && each.isYoungerThan(STANDBY_LEASE_TIME)
-                        && each.content.standbys().contains(lease.app()))
+            .filter(each ->
+                each.from.compareTo(lease.home()) < 0
+                    && each.isYoungerThan(STANDBY_LEASE_TIME)
+                    && each.content.standbys().contains(lease.app()))
             .count();
     long since = vacantSinceNanos.computeIfAbsent(lease.app(), app -> System.nanoTime());
     return System.nanoTime() - since >= earlier * TURN.toNanos();

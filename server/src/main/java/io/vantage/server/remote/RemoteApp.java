@@ -151,20 +151,19 @@ final class RemoteApp implements InternalApp, Turn.Taker {
     Offer offer = new Offer(name(), turn.packet, Math.max(1, deadlineNanos - System.nanoTime()));
     CompletableFuture<Verdict> answer = remoteApps.offer(lease.home(), offer);
     unanswered.add(answer);
-    answer.whenComplete(
-        (verdict, error) -> {
-          unanswered.remove(answer);
-          if (error == null) {
-            applyVerdict(turn, verdict);
-          } else if (stopped) {
-            capacity.release(cost(turn.packet));
-            turn.restart(); // Another version of the app may run now.
-          } else if (deadlineNanos - System.nanoTime() < RETRY_DELAY.toNanos()) {
-            applyVerdict(turn, Verdict.LATE);
-          } else {
-            remoteApps.schedule(RETRY_DELAY, () -> offer(turn, deadlineNanos));
-          }
-        });
+    answer.whenComplete((verdict, error) -> {
+      unanswered.remove(answer);
+      if (error == null) {
+        applyVerdict(turn, verdict);
+      } else if (stopped) {
+        capacity.release(cost(turn.packet));
+        turn.restart(); // Another version of the app may run now.
+      } else if (deadlineNanos - System.nanoTime() < RETRY_DELAY.toNanos()) {
+        applyVerdict(turn, Verdict.LATE);
+      } else {
+        remoteApps.schedule(RETRY_DELAY, () -> offer(turn, deadlineNanos));
+      }
+    });
   }
 
   private void applyVerdict(Turn turn, Verdict verdict) {

@@ -114,11 +114,9 @@ public final class RemoteApps implements AutoCloseable {
         (from, call) ->
             Optional.ofNullable(subscribers.get(call.app()))
                 .map(app -> app.outlet.request(call.request()))
-                .orElseGet(
-                    () ->
-                        CompletableFuture.completedFuture(
-                            new AppRequest.Response(
-                                503, "app " + call.app() + " is reconnecting"))));
+                .orElseGet(() ->
+                    CompletableFuture.completedFuture(
+                        new AppRequest.Response(503, "app " + call.app() + " is reconnecting"))));
     RemoteCalls.EXECUTE.serve(
         messaging, (from, command) -> CompletableFuture.completedFuture(commands.execute(command)));
     RemoteCalls.NOTIFY.serve(
@@ -152,13 +150,12 @@ public final class RemoteApps implements AutoCloseable {
   /** Passes a REST request to an app, or returns empty if the app does not run. */
   public Optional<CompletableFuture<AppRequest.Response>> serve(String app, AppRequest request) {
     return Optional.ofNullable(running.get(app))
-        .map(
-            each ->
-                RemoteCalls.REQUEST.call(
-                    cluster.messaging(),
-                    each.lease.home(),
-                    new RemoteCalls.Request(app, request),
-                    REQUEST_TIMEOUT));
+        .map(each ->
+            RemoteCalls.REQUEST.call(
+                cluster.messaging(),
+                each.lease.home(),
+                new RemoteCalls.Request(app, request),
+                REQUEST_TIMEOUT));
   }
 
   /** Returns whether a copy of an app is about to take over, or is still adding its rules here. */
@@ -244,12 +241,11 @@ public final class RemoteApps implements AutoCloseable {
   /** Completes when this replica has stored those of the filters that fail closed. */
   private CompletableFuture<?> storeFilters(String app, List<PacketFilter> filters) {
     return FailClosed.change(network.view(), app, filters)
-        .<CompletableFuture<?>>map(
-            command ->
-                network
-                    .submit(command)
-                    .thenCompose(receipt -> network.await(receipt, READY_TIMEOUT))
-                    .exceptionally(error -> null)) // The next heartbeat tries again.
+        .<CompletableFuture<?>>map(command ->
+            network
+                .submit(command)
+                .thenCompose(receipt -> network.await(receipt, READY_TIMEOUT))
+                .exceptionally(error -> null)) // The next heartbeat tries again.
         .orElse(CompletableFuture.completedFuture(null));
   }
 
@@ -275,18 +271,17 @@ public final class RemoteApps implements AutoCloseable {
     CompletableFuture<?> mastersKnow = announceToMasters();
     var unused =
         announce()
-            .thenAccept(
-                isKnown -> {
-                  if (isKnown) {
-                    CompletableFuture.allOf(
-                            mastersKnow,
-                            storeFilters(added),
-                            apps.composer.whenRequestsAreInForce(READY_TIMEOUT))
-                        .thenRun(added.outlet::subscribed);
-                  } else {
-                    added.outlet.leave(ISOLATED);
-                  }
-                });
+            .thenAccept(isKnown -> {
+              if (isKnown) {
+                CompletableFuture.allOf(
+                        mastersKnow,
+                        storeFilters(added),
+                        apps.composer.whenRequestsAreInForce(READY_TIMEOUT))
+                    .thenRun(added.outlet::subscribed);
+              } else {
+                added.outlet.leave(ISOLATED);
+              }
+            });
   }
 
   private static void endReplaced(Subscriber old) {
@@ -315,13 +310,12 @@ public final class RemoteApps implements AutoCloseable {
   private CompletableFuture<Boolean> announce() {
     return RemoteCalls.ANNOUNCE
         .callMajority(cluster, copies.announcement(), HEARTBEAT_INTERVAL)
-        .thenApply(
-            answered -> {
-              int acknowledged = 1 + Collections.frequency(answered.values(), true);
-              boolean isMajority = 2 * acknowledged > cluster.members().size();
-              lastMajorityNanos = isMajority ? System.nanoTime() : lastMajorityNanos;
-              return isMajority;
-            });
+        .thenApply(answered -> {
+          int acknowledged = 1 + Collections.frequency(answered.values(), true);
+          boolean isMajority = 2 * acknowledged > cluster.members().size();
+          lastMajorityNanos = isMajority ? System.nanoTime() : lastMajorityNanos;
+          return isMajority;
+        });
   }
 
   /**

@@ -116,12 +116,11 @@ public final class Subscriber {
 
   /** Passes the packets whose deadline has expired to the next app. */
   void expire(long nowNanos) {
-    pending.forEach(
-        (id, each) -> {
-          if (nowNanos - each.deadlineNanos >= 0) {
-            timeOut(id);
-          }
-        });
+    pending.forEach((id, each) -> {
+      if (nowNanos - each.deadlineNanos >= 0) {
+        timeOut(id);
+      }
+    });
   }
 
   private void timeOut(long id) {
@@ -167,10 +166,9 @@ public final class Subscriber {
   }
 
   private void failAll() {
-    pending.forEach(
-        (id, each) -> {
-          pending.remove(id);
-          each.verdict.completeExceptionally(new IllegalStateException("the app has gone"));
-        });
+    pending.forEach((id, each) -> {
+      pending.remove(id);
+      each.verdict.completeExceptionally(new IllegalStateException("the app has gone"));
+    });
   }
 }

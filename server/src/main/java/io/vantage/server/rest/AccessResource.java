@@ -81,10 +81,8 @@ record AccessResource(
 
   private List<String> whereNotRevoked() {
     return health.behind(PartitionId.SYSTEM).stream()
-        .map(
-            id ->
-                id
-                    + " has not applied the revocation. Until it does, the token can still read there")
+        .map(id ->
+            id + " has not applied the revocation. Until it does, the token can still read there")
         .toList();
   }
 
@@ -147,13 +145,12 @@ record AccessResource(
     Map<ReplicaId, X509Certificate> replicas = new TreeMap<>(identity.peers.seen());
     replicas.keySet().retainAll(cluster.ids());
     replicas.put(cluster.local(), identity.keys().chain().get(0));
-    replicas.forEach(
-        (id, certificate) ->
-            all.add(
-                toResponse(
-                    "replica",
-                    certificate,
-                    identity.failure().filter(own -> id.equals(cluster.local())))));
+    replicas.forEach((id, certificate) ->
+        all.add(
+            toResponse(
+                "replica",
+                certificate,
+                identity.failure().filter(own -> id.equals(cluster.local())))));
     return all;
   }
 

@@ -41,9 +41,7 @@ record AppMapResource(AppMaps maps) implements AppMapApi {
       Key app, Key map, String key, long version, Optional<String> value) {
     return Await.commit(maps.forWriting(app.name(), map.name()).change(key, version, value))
         .map(receipt -> new MapChangeResponse(Commit.of(receipt), key))
-        .orElseThrow(
-            () ->
-                ApiException.preconditionFailed(
-                    "entry " + key + " does not have version " + version));
+        .orElseThrow(() ->
+            ApiException.preconditionFailed("entry " + key + " does not have version " + version));
   }
 }

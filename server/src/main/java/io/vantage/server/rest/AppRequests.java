@@ -31,13 +31,11 @@ record AppRequests(AppControl apps) {
     AppRequest.Response response =
         Await.result(
             apps.serve(app, request)
-                .orElseThrow(
-                    () ->
-                        apps.list().containsKey(app) && apps.list().get(app).run()
-                            ? ApiException.unavailable(
-                                "app " + app + " has no working copy. 'vantage app list' shows why")
-                            : ApiException.notFound(
-                                "no running app", app, apps.statistics().keySet())),
+                .orElseThrow(() ->
+                    apps.list().containsKey(app) && apps.list().get(app).run()
+                        ? ApiException.unavailable(
+                            "app " + app + " has no working copy. 'vantage app list' shows why")
+                        : ApiException.notFound("no running app", app, apps.statistics().keySet())),
             RemoteApps.REQUEST_TIMEOUT,
             "app " + app + " does not answer");
     if (response.status() >= 400 && !isObjectOrArray(response.body())) {

@@ -45,31 +45,29 @@ record AppResource(
     List<String> inOrder = List.copyOf(apps.statistics().keySet());
     List<AppResponse> responses = new ArrayList<>();
     localAndRemote()
-        .forEach(
-            (name, app) ->
-                responses.add(
-                    new AppResponse(
-                        name,
-                        apps.description(name),
-                        app.run() ? RunState.RUNNING : RunState.STOPPED,
-                        app.attempt(),
-                        app.release().version(),
-                        app.release().sha256(),
-                        app.isOnTrial(),
-                        !app.earlier().isEmpty(),
-                        app.refusal(),
-                        app.isBuiltIn(),
-                        Optional.of(inOrder.indexOf(name) + 1).filter(position -> position > 0),
-                        Maps.transformValues(
-                            status,
-                            replica ->
-                                app.equals(DesiredApp.REMOTE) && hasCrashed(name)
-                                    ? AppOnReplica.missing(
-                                        AppOnReplica.State.FAILED, "it has crashed")
-                                    : replica.of(name)),
-                        app.run()
-                            ? apps.settings(name).map(StoredSettings::warnings).orElse(List.of())
-                            : List.of())));
+        .forEach((name, app) ->
+            responses.add(
+                new AppResponse(
+                    name,
+                    apps.description(name),
+                    app.run() ? RunState.RUNNING : RunState.STOPPED,
+                    app.attempt(),
+                    app.release().version(),
+                    app.release().sha256(),
+                    app.isOnTrial(),
+                    !app.earlier().isEmpty(),
+                    app.refusal(),
+                    app.isBuiltIn(),
+                    Optional.of(inOrder.indexOf(name) + 1).filter(position -> position > 0),
+                    Maps.transformValues(
+                        status,
+                        replica ->
+                            app.equals(DesiredApp.REMOTE) && hasCrashed(name)
+                                ? AppOnReplica.missing(AppOnReplica.State.FAILED, "it has crashed")
+                                : replica.of(name)),
+                    app.run()
+                        ? apps.settings(name).map(StoredSettings::warnings).orElse(List.of())
+                        : List.of())));
     return responses;
   }
 

@@ -50,15 +50,13 @@ record BackupResource(
     // An export without the secrets would erase them when it is imported.
     if (hidesSecrets
         && admin.state.view().configuration().entrySet().stream()
-            .anyMatch(
-                entry ->
-                    !Secrets.hide(entry.getKey(), entry.getValue()).equals(entry.getValue()))) {
+            .anyMatch(entry ->
+                !Secrets.hide(entry.getKey(), entry.getValue()).equals(entry.getValue()))) {
       throw ApiException.forbidden(
           "an app has secret settings, so an export needs the role operator");
     }
-    return limit.call(
-        () ->
-            new RawResponse("application/" + Types.jsonName(format), exports.write(format, stale)));
+    return limit.call(() ->
+        new RawResponse("application/" + Types.jsonName(format), exports.write(format, stale)));
   }
 
   @Override

@@ -44,10 +44,9 @@ record ConfigurationResource(
   public List<ConfigurationResponse> listConfiguration() {
     return state.view().configuration().entrySet().stream()
         .filter(entry -> !isInternal.test(entry.getKey()))
-        .map(
-            entry ->
-                new ConfigurationResponse(
-                    entry.getKey(), visibleValue(entry.getKey(), entry.getValue())))
+        .map(entry ->
+            new ConfigurationResponse(
+                entry.getKey(), visibleValue(entry.getKey(), entry.getValue())))
         .toList();
   }
 
@@ -116,9 +115,8 @@ record ConfigurationResource(
     state
         .topology()
         .connected()
-        .forEach(
-            dpid ->
-                DesiredRules.rulesOn(state.view(), dpid).forEach(rule -> owners.add(rule.owner())));
+        .forEach(dpid ->
+            DesiredRules.rulesOn(state.view(), dpid).forEach(rule -> owners.add(rule.owner())));
     owners.removeAll(Set.of(StateKey.CORE, Composer.OWNER, Fragments.NAME));
     apps.strategies().forEach(owners::remove);
     if (!owners.isEmpty()) {

@@ -29,21 +29,15 @@ record ConvergenceResource(SwitchConnections switches, AppControl apps) implemen
     Map<String, DesiredApp> desired = apps.list();
     List<String> work = new ArrayList<>();
     Await.result(apps.status(), TIMEOUT, "the other replicas do not answer")
-        .forEach(
-            (replica, status) ->
-                desired.forEach(
-                    (name, app) -> {
-                      AppOnReplica there = status.of(name);
-                      if (there.state() == AppOnReplica.State.FETCHING
-                          || (there.state() != AppOnReplica.State.UNKNOWN
-                              && there.attempt() < app.attempt())) {
-                        work.add(
-                            replica
-                                + ": app "
-                                + name
-                                + (app.run() ? " is starting" : " is stopping"));
-                      }
-                    }));
+        .forEach((replica, status) ->
+            desired.forEach((name, app) -> {
+              AppOnReplica there = status.of(name);
+              if (there.state() == AppOnReplica.State.FETCHING
+                  || (there.state() != AppOnReplica.State.UNKNOWN
+                      && there.attempt() < app.attempt())) {
+                work.add(replica + ": app " + name + (app.run() ? " is starting" : " is stopping"));
+              }
+            }));
     return work;
   }
 }

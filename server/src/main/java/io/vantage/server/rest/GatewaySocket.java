@@ -56,26 +56,24 @@ final class GatewaySocket implements GatewaySwitch.Client {
     routes.ws(
         PATH,
         socket -> {
-          socket.onConnect(
-              ws ->
-                  Optional.ofNullable(ws.queryParam("dpid"))
-                      .filter(text -> text.matches("\\p{XDigit}{16}"))
-                      .map(DatapathId::parse)
-                      .flatMap(switches)
-                      .ifPresentOrElse(
-                          sw -> {
-                            GatewaySocket client = new GatewaySocket(ws.session, sw);
-                            ws.attribute(ATTRIBUTE, client);
-                            sw.attach(client);
-                          },
-                          () ->
-                              ws.closeSession(
-                                  StatusCode.TRY_AGAIN_LATER,
-                                  "this replica has no such switch for a gateway")));
-          socket.onBinaryMessage(
-              ws ->
-                  Optional.<GatewaySocket>ofNullable(ws.attribute(ATTRIBUTE))
-                      .ifPresent(client -> client.forward(ws.data())));
+          socket.onConnect(ws ->
+              Optional.ofNullable(ws.queryParam("dpid"))
+                  .filter(text -> text.matches("\\p{XDigit}{16}"))
+                  .map(DatapathId::parse)
+                  .flatMap(switches)
+                  .ifPresentOrElse(
+                      sw -> {
+                        GatewaySocket client = new GatewaySocket(ws.session, sw);
+                        ws.attribute(ATTRIBUTE, client);
+                        sw.attach(client);
+                      },
+                      () ->
+                          ws.closeSession(
+                              StatusCode.TRY_AGAIN_LATER,
+                              "this replica has no such switch for a gateway")));
+          socket.onBinaryMessage(ws ->
+              Optional.<GatewaySocket>ofNullable(ws.attribute(ATTRIBUTE))
+                  .ifPresent(client -> client.forward(ws.data())));
           // The client attaches again after an error.
           socket.onError(ws -> {});
         });

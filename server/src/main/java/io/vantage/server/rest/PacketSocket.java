@@ -142,20 +142,18 @@ final class PacketSocket implements Subscriber.Outlet {
     routes.ws(
         PATH,
         socket -> {
-          socket.onConnect(
-              ws -> {
-                open.incrementAndGet();
-                ws.attribute(ATTRIBUTE, new PacketSocket(state, apps, ws.session));
-              });
+          socket.onConnect(ws -> {
+            open.incrementAndGet();
+            ws.attribute(ATTRIBUTE, new PacketSocket(state, apps, ws.session));
+          });
           socket.onMessage(ws -> of(ws).read(ws.message()));
           socket.onBinaryMessage(ws -> of(ws).reject("messages must be text, in JSON"));
           // Errors need no handling, because onClose is called next.
           socket.onError(ws -> {});
-          socket.onClose(
-              ws -> {
-                open.decrementAndGet();
-                of(ws).onClosed(ws.status() == StatusCode.NORMAL);
-              });
+          socket.onClose(ws -> {
+            open.decrementAndGet();
+            of(ws).onClosed(ws.status() == StatusCode.NORMAL);
+          });
         });
   }
 
@@ -269,19 +267,17 @@ final class PacketSocket implements Subscriber.Outlet {
 
   private void respond(PacketMessages.ResponseMessage response) {
     Optional.ofNullable(requests.get(response.id()))
-        .ifPresent(
-            waiting ->
-                waiting.complete(new AppRequest.Response(response.status(), response.body())));
+        .ifPresent(waiting ->
+            waiting.complete(new AppRequest.Response(response.status(), response.body())));
   }
 
   private void onClosed(boolean isOnPurpose) {
     subscriber.ifPresent(isOnPurpose ? Subscriber::finish : Subscriber::close);
     requests
         .values()
-        .forEach(
-            waiting ->
-                waiting.complete(
-                    new AppRequest.Response(502, "the app has ended before it has answered")));
+        .forEach(waiting ->
+            waiting.complete(
+                new AppRequest.Response(502, "the app has ended before it has answered")));
   }
 
   // ---- to the app

@@ -50,22 +50,19 @@ record PartitionResource(ReplicatedState state, ManualMoves moves) implements Pa
     List<CompletableFuture<ComparisonResponse>> pending =
         state.cluster().partitions().values().stream().map(this::compare).toList();
     return pending.stream()
-        .map(
-            each ->
-                Await.result(
-                    each, COMPARISON_TIMEOUT, "a partition has no leader, or is far behind"))
+        .map(each ->
+            Await.result(each, COMPARISON_TIMEOUT, "a partition has no leader, or is far behind"))
         .toList();
   }
 
   private CompletableFuture<ComparisonResponse> compare(PartitionLog log) {
     return log.compareStates()
-        .thenApply(
-            found -> {
-              List<StateHash> hashes =
-                  state.cluster().ids().stream()
-                      .map(id -> new StateHash(id, Optional.ofNullable(found.byReplica().get(id))))
-                      .toList();
-              return new ComparisonResponse(log.id(), found.index(), found.areEqual(), hashes);
-            });
+        .thenApply(found -> {
+          List<StateHash> hashes =
+              state.cluster().ids().stream()
+                  .map(id -> new StateHash(id, Optional.ofNullable(found.byReplica().get(id))))
+                  .toList();
+          return new ComparisonResponse(log.id(), found.index(), found.areEqual(), hashes);
+        });
   }
 }

@@ -44,9 +44,8 @@ record PortResource(ReplicatedState state, SwitchRequests requests, Queues queue
     return state.topology().portsOf(dpid).stream()
         .limit(1)
         .flatMap(anyPort -> Await.switchReply(queues.list(anyPort)).all().stream())
-        .map(
-            queue ->
-                new QueueResponse(dpid, new PortNumber(queue.port()), queue.id(), ratesOf(queue)))
+        .map(queue ->
+            new QueueResponse(dpid, new PortNumber(queue.port()), queue.id(), ratesOf(queue)))
         .toList();
   }
 

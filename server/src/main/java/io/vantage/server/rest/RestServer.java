@@ -123,15 +123,14 @@ public final class RestServer implements AutoCloseable {
             this::register);
     String url = (local ? "http://" : "https://") + HostAndPort.fromParts(publicHost(), port());
     admin.health.setUrl(url);
-    admin.apps.setPythonEnvironment(
-        app ->
-            Map.of(
-                "VANTAGE_URL",
-                url,
-                "VANTAGE_TOKEN",
-                Tokens.secretOfApp(app, identity.token()),
-                "VANTAGE_CA",
-                identity.authorityFile().toString()));
+    admin.apps.setPythonEnvironment(app ->
+        Map.of(
+            "VANTAGE_URL",
+            url,
+            "VANTAGE_TOKEN",
+            Tokens.secretOfApp(app, identity.token()),
+            "VANTAGE_CA",
+            identity.authorityFile().toString()));
   }
 
   private void register(RoutesConfig routes) {

@@ -60,22 +60,18 @@ record RouteResource(Network network, AppControl apps, SwitchAccess access, Host
     List<RouteResponse> all = new ArrayList<>();
     configured
         .subnets()
-        .forEach(
-            subnet ->
-                all.add(
-                    new RouteResponse(
-                        subnet.prefix().toString(), Optional.empty(), Origin.SUBNET, isRouting)));
+        .forEach(subnet ->
+            all.add(
+                new RouteResponse(
+                    subnet.prefix().toString(), Optional.empty(), Origin.SUBNET, isRouting)));
     configured
         .routes()
-        .forEach(
-            route ->
-                all.addAll(
-                    toResponses(
-                        route, Origin.STATIC, active.remove(route) ? answering : Set.of())));
-    dynamic.forEach(
-        route ->
+        .forEach(route ->
             all.addAll(
-                toResponses(route, Origin.DYNAMIC, active.contains(route) ? answering : Set.of())));
+                toResponses(route, Origin.STATIC, active.remove(route) ? answering : Set.of())));
+    dynamic.forEach(route ->
+        all.addAll(
+            toResponses(route, Origin.DYNAMIC, active.contains(route) ? answering : Set.of())));
     return all;
   }
 
@@ -83,13 +79,12 @@ record RouteResource(Network network, AppControl apps, SwitchAccess access, Host
   private static List<RouteResponse> toResponses(
       IpRoute route, Origin origin, Set<InetAddress> usable) {
     return route.nextHops().stream()
-        .map(
-            via ->
-                new RouteResponse(
-                    route.prefix().toString(),
-                    Optional.of(IpPrefix.of(via).toString()),
-                    origin,
-                    usable.contains(via) && via.equals(route.via(usable))))
+        .map(via ->
+            new RouteResponse(
+                route.prefix().toString(),
+                Optional.of(IpPrefix.of(via).toString()),
+                origin,
+                usable.contains(via) && via.equals(route.via(usable))))
         .toList();
   }
 
@@ -115,11 +110,10 @@ record RouteResource(Network network, AppControl apps, SwitchAccess access, Host
           "add", "would make %d routes. At most %d fit".formatted(total, DynamicRoutes.MAX));
     }
     Map<String, Map<IpPrefix, Optional<IpRoute>>> byShard = new TreeMap<>();
-    changes.forEach(
-        (prefix, route) ->
-            byShard
-                .computeIfAbsent(DynamicRoutes.shardOf(prefix), shard -> new HashMap<>())
-                .put(prefix, route));
+    changes.forEach((prefix, route) ->
+        byShard
+            .computeIfAbsent(DynamicRoutes.shardOf(prefix), shard -> new HashMap<>())
+            .put(prefix, route));
     for (int attempt = 0; !byShard.isEmpty(); attempt++) {
       if (attempt == MAX_ATTEMPTS) {
         throw ApiException.conflict("other clients keep changing the routes. Try again");
@@ -134,11 +128,8 @@ record RouteResource(Network network, AppControl apps, SwitchAccess access, Host
   /** Returns the next hops of a route, with addresses in place of names. */
   private String nextHopsOf(NewRoute route) {
     return Stream.of(route.via().split(",", -1))
-        .map(
-            via ->
-                Names.isName(via)
-                    ? hosts.addressOf(via, IpPrefix.parse(route.prefix()).isV4())
-                    : via)
+        .map(via ->
+            Names.isName(via) ? hosts.addressOf(via, IpPrefix.parse(route.prefix()).isV4()) : via)
         .collect(Collectors.joining(","));
   }
 

@@ -71,12 +71,11 @@ record TopologyResource(
         state.topology().failedLinks().stream()
             .filter(each -> each.from().equals(end) || each.to().equals(end))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    ApiException.notFound(
-                        state.topology().hasLink(end)
-                            ? "the link at " + end + " works. Disable or unplug its port first"
-                            : "no failed link is known at " + end + " (see 'vantage link list')"));
+            .orElseThrow(() ->
+                ApiException.notFound(
+                    state.topology().hasLink(end)
+                        ? "the link at " + end + " works. Disable or unplug its port first"
+                        : "no failed link is known at " + end + " (see 'vantage link list')"));
     Commit commit = state.commit(KnownLinks.forget(link, state.view()));
     state.awaitApplied(List.of(commit), Network.VIEW_TIMEOUT);
     return commit;
@@ -85,10 +84,9 @@ record TopologyResource(
   @Override
   public List<ProtectionResponse> listProtection() {
     return ProtectionStatus.ofAllLinks(state.view(), whyProtectionIsOff()).stream()
-        .map(
-            each ->
-                new ProtectionResponse(
-                    each.link().from(), each.link().to(), each.detour(), each.note()))
+        .map(each ->
+            new ProtectionResponse(
+                each.link().from(), each.link().to(), each.detour(), each.note()))
         .toList();
   }
 

@@ -86,12 +86,11 @@ record TraceResource(Administration admin) implements TraceApi {
     return new SwitchTraceResponse(
         trace.rules().stream().map(rule -> toRule(names, rule, Optional.empty())).toList(),
         trace.outputs().stream()
-            .map(
-                out ->
-                    new TracedOutput(
-                        new PortNumber(out.port()),
-                        changes(packet, out.packet()),
-                        HexFormat.of().formatHex(out.packet().frame())))
+            .map(out ->
+                new TracedOutput(
+                    new PortNumber(out.port()),
+                    changes(packet, out.packet()),
+                    HexFormat.of().formatHex(out.packet().frame())))
             .toList(),
         trace.incomplete());
   }

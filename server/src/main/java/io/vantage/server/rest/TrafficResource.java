@@ -24,12 +24,11 @@ record TrafficResource(AppControl apps) implements TrafficApi {
 
   private List<LargeFlowResponse> flowsOf(String name) {
     return apps.serve(name, new AppRequest("GET", "large-flows", Map.of(), ""))
-        .map(
-            answer ->
-                parse(
-                    name,
-                    Await.result(
-                        answer, RemoteApps.REQUEST_TIMEOUT, "app " + name + " does not answer")))
+        .map(answer ->
+            parse(
+                name,
+                Await.result(
+                    answer, RemoteApps.REQUEST_TIMEOUT, "app " + name + " does not answer")))
         .orElse(List.of());
   }
 

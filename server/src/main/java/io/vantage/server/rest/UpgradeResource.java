@@ -26,10 +26,9 @@ record UpgradeResource(Cluster cluster, Network network) implements UpgradeApi {
         Upgrade.isHeld(cluster, network.view()),
         Upgrade.obstacle(cluster, levels, false).filter(why -> canRise),
         cluster.ids().stream()
-            .map(
-                id ->
-                    new SupportedLevel(
-                        id, Optional.ofNullable(levels.get(id)).map(FeatureLevel::number)))
+            .map(id ->
+                new SupportedLevel(
+                    id, Optional.ofNullable(levels.get(id)).map(FeatureLevel::number)))
             .toList());
   }
 

@@ -99,11 +99,10 @@ public final class Identity {
     return settings
         .credentials()
         .map(Credentials::new)
-        .orElseGet(
-            () ->
-                new Credentials(
-                    LocalCluster.credentials(settings.dataDirectory()),
-                    SUDO_USER.map("sudo-"::concat).orElse("admin")));
+        .orElseGet(() ->
+            new Credentials(
+                LocalCluster.credentials(settings.dataDirectory()),
+                SUDO_USER.map("sudo-"::concat).orElse("admin")));
   }
 
   private Keys load() throws IOException {

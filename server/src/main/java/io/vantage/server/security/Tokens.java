@@ -63,10 +63,9 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
   public Optional<Token> find(String hash) {
     return Optional.of(administratorToken())
         .filter(token -> token.hash().equals(hash))
-        .or(
-            () ->
-                Optional.ofNullable(network.view().configuration().get(KEY_PREFIX + hash))
-                    .flatMap(text -> Token.parse(hash, text)))
+        .or(() ->
+            Optional.ofNullable(network.view().configuration().get(KEY_PREFIX + hash))
+                .flatMap(text -> Token.parse(hash, text)))
         .or(() -> appTokens().filter(token -> token.hash().equals(hash)).findAny())
         .filter(this::isValid);
   }
@@ -84,15 +83,14 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
   private Stream<Token> appTokens() {
     return network.view().configuration().keySet().stream()
         .flatMap(key -> DesiredApp.appOf(key).stream())
-        .map(
-            app ->
-                new Token(
-                    hash(secretOfApp(app, administrator.get())),
-                    "app:" + app,
-                    Role.OPERATOR,
-                    TokenKind.APP,
-                    Optional.empty(),
-                    Optional.empty()));
+        .map(app ->
+            new Token(
+                hash(secretOfApp(app, administrator.get())),
+                "app:" + app,
+                Role.OPERATOR,
+                TokenKind.APP,
+                Optional.empty(),
+                Optional.empty()));
   }
 
   private boolean isValid(Token token) {
@@ -121,10 +119,8 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
   private Stream<Token> stored() {
     return network.view().configuration().entrySet().stream()
         .filter(entry -> entry.getKey().startsWith(KEY_PREFIX))
-        .flatMap(
-            entry ->
-                Token.parse(entry.getKey().substring(KEY_PREFIX.length()), entry.getValue())
-                    .stream());
+        .flatMap(entry ->
+            Token.parse(entry.getKey().substring(KEY_PREFIX.length()), entry.getValue()).stream());
   }
 
   /**
@@ -170,14 +166,8 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
     Optional<Instant> expires =
         Optional.of(maker.expires().filter(latestExpiry::isAfter).orElse(latestExpiry));
     return revoke(oldest)
-        .thenCompose(
-            revoked ->
-                create(
-                    maker.name(),
-                    maker.role(),
-                    TokenKind.LINK,
-                    expires,
-                    Optional.of(maker.hash())));
+        .thenCompose(revoked ->
+            create(maker.name(), maker.role(), TokenKind.LINK, expires, Optional.of(maker.hash())));
   }
 
   /**
@@ -186,9 +176,8 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
    */
   public CompletableFuture<Created> session(Token link) {
     return commit(new ReplaceConfiguration(KEY_PREFIX + link.hash(), link.text(), Optional.empty()))
-        .thenCompose(
-            used ->
-                create(link.name(), link.role(), TokenKind.SESSION, link.expires(), link.maker()));
+        .thenCompose(used ->
+            create(link.name(), link.role(), TokenKind.SESSION, link.expires(), link.maker()));
   }
 
   private CompletableFuture<Created> create(

@@ -67,10 +67,8 @@ final class QosTables {
     JsonNode bridge =
         rows.row("Bridge").values().stream()
             .filter(row -> row.path("datapath_id").asText().equals(anyPort.dpid().toString()))
-            .filter(
-                row ->
-                    referencedRows(row, "ports", "Port")
-                        .anyMatch(port -> isSamePort(port, anyPort)))
+            .filter(row ->
+                referencedRows(row, "ports", "Port").anyMatch(port -> isSamePort(port, anyPort)))
             .findFirst()
             .orElseThrow(() -> new IOException("a database of other switches"));
     inUserspace = bridge.path("datapath_type").asText().equals("netdev");
@@ -82,10 +80,9 @@ final class QosTables {
 
   private boolean isSamePort(JsonNode port, Port expected) {
     return referencedRows(port, "interfaces", "Interface")
-        .anyMatch(
-            each ->
-                each.path("ofport").asInt() == expected.number()
-                    && each.path("mac_in_use").asText().equals(expected.mac().toString()));
+        .anyMatch(each ->
+            each.path("ofport").asInt() == expected.number()
+                && each.path("mac_in_use").asText().equals(expected.mac().toString()));
   }
 
   /** Returns the rows of a table to which a column refers. */

@@ -125,21 +125,18 @@ public final class Queues {
         completedFuture(new NoDatabase("it is not connected"));
     for (ReplicaId replica : replicas.apply(dpid)) {
       response =
-          response.thenCompose(
-              last ->
-                  last instanceof NoDatabase
-                      ? QUEUES.call(messaging, replica, request, TIMEOUT)
-                      : completedFuture(last));
+          response.thenCompose(last ->
+              last instanceof NoDatabase
+                  ? QUEUES.call(messaging, replica, request, TIMEOUT)
+                  : completedFuture(last));
     }
-    return response.thenApply(
-        last -> {
-          if (last instanceof QueuesFound found) {
-            return found;
-          }
-          String reason =
-              last instanceof NoDatabase none ? none.reason : ((QueuesRefused) last).reason;
-          throw new RefusedException("switch " + dpid + ": " + reason);
-        });
+    return response.thenApply(last -> {
+      if (last instanceof QueuesFound found) {
+        return found;
+      }
+      String reason = last instanceof NoDatabase none ? none.reason : ((QueuesRefused) last).reason;
+      throw new RefusedException("switch " + dpid + ": " + reason);
+    });
   }
 
   private QueueResponse serve(QueueRequest request) {

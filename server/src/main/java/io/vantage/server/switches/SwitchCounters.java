@@ -140,10 +140,9 @@ public final class SwitchCounters {
 
   private <R> CompletableFuture<R> send(ReplicaId leader, Rpc<DatapathId, R> rpc, DatapathId dpid) {
     return rpc.call(masters.cluster().messaging(), leader, dpid, TIMEOUT, codecExecutor)
-        .exceptionally(
-            error -> {
-              throw unreachable(dpid, Async.unwrap(error).getMessage());
-            });
+        .exceptionally(error -> {
+          throw unreachable(dpid, Async.unwrap(error).getMessage());
+        });
   }
 
   private static SwitchGoneException unreachable(DatapathId dpid, String reason) {

@@ -107,29 +107,27 @@ public final class SwitchRequests {
   private CompletableFuture<SwitchResponse> sendWithRetries(
       SwitchRequest request, Backoff backoff) {
     return sendToMaster(request)
-        .exceptionallyCompose(
-            error ->
-                Throwables.getRootCause(error) instanceof SwitchGoneException
-                        && backoff.failures() < MAX_RETRIES
-                    ? Async.after(backoff.next())
-                        .thenCompose(later -> sendWithRetries(request, backoff))
-                    : failedFuture(error));
+        .exceptionallyCompose(error ->
+            Throwables.getRootCause(error) instanceof SwitchGoneException
+                    && backoff.failures() < MAX_RETRIES
+                ? Async.after(backoff.next())
+                    .thenCompose(later -> sendWithRetries(request, backoff))
+                : failedFuture(error));
   }
 
   private CompletableFuture<SwitchResponse> sendToMaster(SwitchRequest request) {
     String name = "switch " + request.dpid();
     return masters
         .call(request.dpid(), REQUEST, request, TIMEOUT)
-        .thenApply(
-            response -> {
-              if (response instanceof NotServed failure) {
-                String message = name + " " + failure.reason;
-                throw failure.refused
-                    ? new RefusedException(message)
-                    : new SwitchGoneException(message);
-              }
-              return response;
-            });
+        .thenApply(response -> {
+          if (response instanceof NotServed failure) {
+            String message = name + " " + failure.reason;
+            throw failure.refused
+                ? new RefusedException(message)
+                : new SwitchGoneException(message);
+          }
+          return response;
+        });
   }
 
   private CompletableFuture<SwitchResponse> serve(SwitchRequest request) {
@@ -158,12 +156,11 @@ public final class SwitchRequests {
       SwitchChannel channel, List<SwitchMessage> messages) {
     return channel
         .sendAndConfirm(messages)
-        .thenApply(
-            errors ->
-                errors.values().stream()
-                    .findFirst()
-                    .map(SwitchRequests::refusal)
-                    .orElse(new Served(List.of())));
+        .thenApply(errors ->
+            errors.values().stream()
+                .findFirst()
+                .map(SwitchRequests::refusal)
+                .orElse(new Served(List.of())));
   }
 
   private static SwitchResponse refusal(SwitchError error) {

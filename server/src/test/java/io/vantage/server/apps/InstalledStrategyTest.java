@@ -136,12 +136,11 @@ class InstalledStrategyTest {
     CountDownLatch released = new CountDownLatch(1);
     AtomicInteger calls = new AtomicInteger();
     install(
-        new Mine(
-            () -> {
-              calls.incrementAndGet();
-              Uninterruptibles.awaitUninterruptibly(released);
-              return List.of();
-            }));
+        new Mine(() -> {
+          calls.incrementAndGet();
+          Uninterruptibles.awaitUninterruptibly(released);
+          return List.of();
+        }));
     Observation seen =
         new Observation(
             R2, 0, new Load(0, 0, 0), Waits.NONE, Map.of(), Map.of(), Map.of(), Map.of(), Map.of());

@@ -163,12 +163,11 @@ class SettingsReaderTest {
       })
   void shouldNameKeyAndRule(String text, String key, String rule) throws IOException {
     assertThat(problemsOf(file(text.strip())))
-        .anySatisfy(
-            problem -> {
-              assertThat(problem.key()).isEqualTo(key);
-              assertThat(problem.rule()).contains(rule);
-              assertThat(problem.line()).isEqualTo(1);
-            });
+        .anySatisfy(problem -> {
+          assertThat(problem.key()).isEqualTo(key);
+          assertThat(problem.rule()).contains(rule);
+          assertThat(problem.line()).isEqualTo(1);
+        });
   }
 
   @Test

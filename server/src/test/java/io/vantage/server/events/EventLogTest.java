@@ -95,15 +95,14 @@ class EventLogTest {
     Entry last = busy.newest();
     AtomicLong progress = new AtomicLong();
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              for (long i = 0; i < events; i++) {
-                while (i - progress.get() > window) {
-                  Thread.onSpinWait();
-                }
-                busy.add(1 + i / 3, EVENT);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (long i = 0; i < events; i++) {
+            while (i - progress.get() > window) {
+              Thread.onSpinWait();
+            }
+            busy.add(1 + i / 3, EVENT);
+          }
+        });
 
     try {
       for (long expected = 0; expected < events; expected++) {

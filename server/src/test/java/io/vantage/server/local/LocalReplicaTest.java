@@ -136,14 +136,13 @@ class LocalReplicaTest {
   void shouldNotChangeAClusterThatAnotherCommandChanges() throws Exception {
     String outcome =
         cluster()
-            .exclusively(
-                () -> {
-                  try {
-                    return cluster().exclusively(() -> "both");
-                  } catch (IOException | java.nio.channels.OverlappingFileLockException e) {
-                    return "refused";
-                  }
-                });
+            .exclusively(() -> {
+              try {
+                return cluster().exclusively(() -> "both");
+              } catch (IOException | java.nio.channels.OverlappingFileLockException e) {
+                return "refused";
+              }
+            });
 
     assertThat(outcome).isEqualTo("refused");
   }

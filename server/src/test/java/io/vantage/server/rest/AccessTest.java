@@ -363,12 +363,11 @@ class AccessTest {
     IntStream.range(0, 100).forEach(i -> send("", "DELETE", "/api/v1/switches/1"));
 
     assertThat(api.get("/api/v1/audit?user=ann").path("entries"))
-        .extracting(
-            it ->
-                Stream.of("replica", "role", "from", "method", "path", "status", "body")
-                    .filter(name -> it.has(name) || !name.equals("body"))
-                    .map(name -> it.path(name).asText("-"))
-                    .collect(joining(" ")))
+        .extracting(it ->
+            Stream.of("replica", "role", "from", "method", "path", "status", "body")
+                .filter(name -> it.has(name) || !name.equals("body"))
+                .map(name -> it.path(name).asText("-"))
+                .collect(joining(" ")))
         .containsExactly(
             "r1 operator 127.0.0.1 PUT /api/v1/configuration/a 200 {\"value\": \"1\"}",
             "r1 operator 127.0.0.1 DELETE /api/v1/configuration/b 404",

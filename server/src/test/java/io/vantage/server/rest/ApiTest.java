@@ -413,10 +413,9 @@ class ApiTest {
     List<CompletableFuture<Answer>> answers =
         Stream.of("r1", "r2", "r3")
             .map(id -> "/api/v1/replicas/" + id + "/drain")
-            .map(
-                path ->
-                    CompletableFuture.supplyAsync(
-                        () -> api.send("PUT", path, ""), task -> new Thread(task).start()))
+            .map(path ->
+                CompletableFuture.supplyAsync(
+                    () -> api.send("PUT", path, ""), task -> new Thread(task).start()))
             .toList();
 
     assertThat(answers)

@@ -55,11 +55,10 @@ class AppApiTest {
 
   private void awaitState(String app, String state, String version) {
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(here(app).path("state").asText()).isEqualTo(state);
-              assertThat(here(app).path("version").asText()).isEqualTo(version);
-            });
+        .untilAsserted(() -> {
+          assertThat(here(app).path("state").asText()).isEqualTo(state);
+          assertThat(here(app).path("version").asText()).isEqualTo(version);
+        });
   }
 
   @Test
@@ -112,11 +111,10 @@ class AppApiTest {
   void shouldListTheAppsThatVantageBringsAlong() {
     JsonNode apps = api.get("/api/v1/apps").path("apps");
     assertThat(apps)
-        .anyMatch(
-            app ->
-                app.path("name").asText().equals("forwarding")
-                    && app.path("builtIn").asBoolean()
-                    && app.path("desiredState").asText().equals("stopped"));
+        .anyMatch(app ->
+            app.path("name").asText().equals("forwarding")
+                && app.path("builtIn").asBoolean()
+                && app.path("desiredState").asText().equals("stopped"));
     assertThat(api.send("DELETE", "/api/v1/apps/forwarding", "").status()).isEqualTo(409);
     api.send("PUT", "/api/v1/apps/forwarding/state", "{\"state\":\"running\"}");
     awaitState("forwarding", "running", "");
@@ -253,10 +251,9 @@ class AppApiTest {
 
     assertThat(api.send("PUT", path, "{\"priority\":20}").status()).isEqualTo(200);
     await()
-        .until(
-            () ->
-                "Settings[priority=20, mode=gentle]"
-                    .equals(System.getProperty("vantage.test.settings")));
+        .until(() ->
+            "Settings[priority=20, mode=gentle]"
+                .equals(System.getProperty("vantage.test.settings")));
     assertThat(api.get(path).path("priority").asInt()).isEqualTo(20);
 
     wrongSettings("{\"prio\":1}", "prio: unknown setting. Known: mode, priority");
@@ -463,10 +460,9 @@ class AppApiTest {
     assertThat(api.get("/api/v1/alarms").toString()).contains(TestApi.S1.toString());
 
     assertThat(changes.get())
-        .allSatisfy(
-            answer ->
-                assertThat(answer.body().path("warnings").toString())
-                    .as(answer.toString())
-                    .contains("not yet in force on " + cause));
+        .allSatisfy(answer ->
+            assertThat(answer.body().path("warnings").toString())
+                .as(answer.toString())
+                .contains("not yet in force on " + cause));
   }
 }

@@ -106,10 +106,9 @@ class ConditionalRequestsTest {
 
     List<Integer> statuses =
         IntStream.range(0, 20)
-            .mapToObj(
-                n ->
-                    CompletableFuture.supplyAsync(
-                        () -> put(GROUP, body(GROUP, n), ifMatch(seen)).status()))
+            .mapToObj(n ->
+                CompletableFuture.supplyAsync(
+                    () -> put(GROUP, body(GROUP, n), ifMatch(seen)).status()))
             .toList()
             .stream()
             .map(CompletableFuture::join)

@@ -51,8 +51,9 @@ class CountersApiTest {
 
     String odd =
         """
- {"time": "2026-01-31T12:00:00Z", "missing": [], "counters": [
-   {"dpid": "1", "port": 1, "speedKbps": 0, "name": "a,\\"b", "sentBitsPerSecond": 1.25e9}]}""";
+        {"time": "2026-01-31T12:00:00Z", "missing": [], "counters": [
+          {"dpid": "1", "port": 1, "speedKbps": 0, "name": "a,\\"b", "sentBitsPerSecond": 1.25e9}]}\
+        """;
     assertThat(CounterCsv.lines(Json.read(odd.getBytes(UTF_8), CountersResponse.class)))
         .contains(",\"a,\"\"b\",")
         .endsWith(",1250000000\n");

@@ -153,13 +153,12 @@ class EventLimitsTest {
         IntStream.rangeClosed(1, 150).<Action>mapToObj(port -> new Action.Output(port)).toList();
     List<FlowRule> rules =
         IntStream.range(0, ROUND)
-            .mapToObj(
-                i ->
-                    FlowRule.on(TestApi.S1)
-                        .table(0)
-                        .priority(round * ROUND + i)
-                        .actions(actions)
-                        .build())
+            .mapToObj(i ->
+                FlowRule.on(TestApi.S1)
+                    .table(0)
+                    .priority(round * ROUND + i)
+                    .actions(actions)
+                    .build())
             .toList();
     for (int i = 0; i < ROUND; i += PART) {
       api.submit(new AddFlows(TestApi.S1, rules.subList(i, i + PART)));

@@ -38,10 +38,8 @@ class ManyFlowsTest {
 
   private static String rules(int count) {
     return IntStream.range(0, count)
-        .mapToObj(
-            n ->
-                "{\"dpid\":\"%d\",\"priority\":%d,\"actions\":\"output:1\"}"
-                    .formatted(1 + n % 2, n))
+        .mapToObj(n ->
+            "{\"dpid\":\"%d\",\"priority\":%d,\"actions\":\"output:1\"}".formatted(1 + n % 2, n))
         .collect(Collectors.joining(",", "[", "]"));
   }
 

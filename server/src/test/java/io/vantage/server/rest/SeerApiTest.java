@@ -100,7 +100,8 @@ class SeerApiTest {
         "partitions",
         new RawValue(
             """
-        [{"id": "p2", "decision": {"kind": "stay", "reason": "r2 says so"}, "candidates": [], "moves": []}]"""));
+            [{"id": "p2", "decision": {"kind": "stay", "reason": "r2 says so"}, "candidates": [], "moves": []}]\
+            """));
     api.cluster.answer(
         new ReplicaId("r2"),
         "admin/seer",

@@ -423,14 +423,13 @@ public final class TestApi implements AutoCloseable {
     var unused =
         network
             .view()
-            .subscribe(
-                (partition, index, event) -> {
-                  if (event instanceof NetworkEvent.FlowChanged flow
-                      && flow.change() == NetworkEvent.Change.PUT
-                      && flow.entry().state() == FlowState.PENDING_ADD) {
-                    timers.execute(() -> confirm(flow.entry()));
-                  }
-                });
+            .subscribe((partition, index, event) -> {
+              if (event instanceof NetworkEvent.FlowChanged flow
+                  && flow.change() == NetworkEvent.Change.PUT
+                  && flow.entry().state() == FlowState.PENDING_ADD) {
+                timers.execute(() -> confirm(flow.entry()));
+              }
+            });
   }
 
   private void confirm(FlowEntry entry) {

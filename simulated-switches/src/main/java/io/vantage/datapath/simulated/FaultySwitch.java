@@ -239,9 +239,8 @@ public class FaultySwitch extends PlainSwitch {
       datapath
           .lose(mod.rule().key())
           .filter(gone -> random.nextInt(4) > 0)
-          .ifPresent(
-              gone ->
-                  notifyRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT));
+          .ifPresent(gone ->
+              notifyRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT));
     }
   }
 

@@ -198,9 +198,8 @@ public class PlainSwitch {
   /** Deletes a group and the rules that use it. */
   public void deleteGroup(int number) {
     Optional.ofNullable(datapath.groups().get(number))
-        .ifPresent(
-            group ->
-                datapath.execute(new SwitchMessage.GroupMod(SwitchMessage.Command.DELETE, group)));
+        .ifPresent(group ->
+            datapath.execute(new SwitchMessage.GroupMod(SwitchMessage.Command.DELETE, group)));
   }
 
   /** Returns the IDs of the groups or meters that the switch lists. */

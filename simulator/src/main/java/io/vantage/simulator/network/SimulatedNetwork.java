@@ -266,19 +266,18 @@ public class SimulatedNetwork<A> implements AutoCloseable {
       }
       node.receiver
           .receive(id, subject, payload)
-          .whenComplete(
-              (result, error) -> {
-                if (error != null) {
-                  fail(to, response, error);
-                } else if (node.isUp() && filter.passes(to, id, subject, true, result)) {
-                  deliver(
-                      to,
-                      id,
-                      false,
-                      node.reserveBandwidth(id, result),
-                      () -> response.complete(result));
-                }
-              });
+          .whenComplete((result, error) -> {
+            if (error != null) {
+              fail(to, response, error);
+            } else if (node.isUp() && filter.passes(to, id, subject, true, result)) {
+              deliver(
+                  to,
+                  id,
+                  false,
+                  node.reserveBandwidth(id, result),
+                  () -> response.complete(result));
+            }
+          });
     }
 
     private void fail(A to, CompletableFuture<byte[]> response, Throwable error) {

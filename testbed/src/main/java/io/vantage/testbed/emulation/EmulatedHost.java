@@ -92,17 +92,16 @@ public final class EmulatedHost {
    */
   public CompletableFuture<Void> ping(InetAddress to, Duration timeout) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
-    loop.execute(
-        () ->
-            resolve(
-                to,
-                answer,
-                new Backoff(ARP_RETRY, MAX_ARP_RETRY),
-                resolvedMac -> {
-                  sequence = sequence + 1 & 0xffff;
-                  pings.put(sequence, answer);
-                  send(echo(ECHO_REQUEST, resolvedMac, to, sequence));
-                }));
+    loop.execute(() ->
+        resolve(
+            to,
+            answer,
+            new Backoff(ARP_RETRY, MAX_ARP_RETRY),
+            resolvedMac -> {
+              sequence = sequence + 1 & 0xffff;
+              pings.put(sequence, answer);
+              send(echo(ECHO_REQUEST, resolvedMac, to, sequence));
+            }));
     return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -115,12 +114,11 @@ public final class EmulatedHost {
    */
   public CompletableFuture<Void> requestArp(InetAddress to, Duration timeout) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          arpRequests.get(to).removeIf(CompletableFuture::isDone);
-          arpRequests.put(to, answer);
-          send(Frames.arpRequest(mac, address, to, 0));
-        });
+    loop.execute(() -> {
+      arpRequests.get(to).removeIf(CompletableFuture::isDone);
+      arpRequests.put(to, answer);
+      send(Frames.arpRequest(mac, address, to, 0));
+    });
     return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -201,9 +199,8 @@ public final class EmulatedHost {
           .ifPresent(arrival -> arrival.complete(null));
     }
     EthernetFrame.parse(frame.bytes())
-        .filter(
-            parsed ->
-                parsed.vlan() == 0 && (parsed.dst().equals(mac) || parsed.dst().isBroadcast()))
+        .filter(parsed ->
+            parsed.vlan() == 0 && (parsed.dst().equals(mac) || parsed.dst().isBroadcast()))
         .ifPresent(parsed -> receive(parsed, frame.bytes()));
   }
 

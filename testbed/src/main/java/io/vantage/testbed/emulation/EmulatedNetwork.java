@@ -165,11 +165,10 @@ public final class EmulatedNetwork implements LabNetwork {
     Frame crossed = frame.afterHop();
     // Always go through the event loop's queue. Direct delivery would nest one call per hop, and
     // could overflow the stack.
-    wire.loop.execute(
-        () -> {
-          inFlight.release();
-          wire.deliver.accept(crossed);
-        });
+    wire.loop.execute(() -> {
+      inFlight.release();
+      wire.deliver.accept(crossed);
+    });
   }
 
   /** Brings both ports of a link up or down. */

@@ -127,14 +127,12 @@ final class EmulatedSwitch implements Datapath.Outlet {
 
   /** Brings a port up or down, and notifies the controllers. */
   void setPortState(int port, boolean up) {
-    loop.execute(
-        () -> {
-          Port changedPort = datapath.setPortState(port, up);
-          controllers
-              .listening()
-              .forEach(
-                  session -> session.send(out -> Setup.writeChanged(VERSION, changedPort, out)));
-        });
+    loop.execute(() -> {
+      Port changedPort = datapath.setPortState(port, up);
+      controllers
+          .listening()
+          .forEach(session -> session.send(out -> Setup.writeChanged(VERSION, changedPort, out)));
+    });
   }
 
   private static List<EntryCounters> withoutCounters(Map<Integer, ?> byId) {

@@ -32,15 +32,14 @@ final class PingStreams implements LabNetwork.RunningPings {
     sent.incrementAndGet();
     var unused =
         ping.send()
-            .whenComplete(
-                (reply, timeout) -> {
-                  if (timeout == null) {
-                    received.incrementAndGet();
-                  } else {
-                    pairsWithLoss.add(ping.toString());
-                    lost.incrementAndGet();
-                  }
-                });
+            .whenComplete((reply, timeout) -> {
+              if (timeout == null) {
+                received.incrementAndGet();
+              } else {
+                pairsWithLoss.add(ping.toString());
+                lost.incrementAndGet();
+              }
+            });
   }
 
   @Override

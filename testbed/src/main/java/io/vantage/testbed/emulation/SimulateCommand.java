@@ -95,11 +95,10 @@ public final class SimulateCommand extends LocalCommand {
   }
 
   private boolean stop() {
-    lab.ifPresent(
-        running -> {
-          running.network.close();
-          running.replica.close();
-        });
+    lab.ifPresent(running -> {
+      running.network.close();
+      running.replica.close();
+    });
     lab = Optional.empty();
     return true;
   }

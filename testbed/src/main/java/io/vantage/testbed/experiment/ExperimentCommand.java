@@ -250,9 +250,8 @@ public final class ExperimentCommand extends LocalCommand {
 
   private List<Experiment> experiments() {
     List<Experiment> experiments = ExperimentFile.read(file, values, err()::println);
-    mergedFolders.forEach(
-        folder ->
-            checkArgument(Files.isDirectory(folder), "--merge: there is no folder %s", folder));
+    mergedFolders.forEach(folder ->
+        checkArgument(Files.isDirectory(folder), "--merge: there is no folder %s", folder));
     for (Experiment each : experiments) {
       checkArgument(
           !live || each.replicas() <= LocalCluster.MAX_REPLICAS,

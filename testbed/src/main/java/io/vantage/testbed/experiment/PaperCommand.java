@@ -67,15 +67,14 @@ final class PaperCommand extends LocalCommand {
     try (Scratch scratch = SimulatedCluster.scratch(1);
         RunQueue queue = RunQueue.simulated(Optional.of(directory), new ProgressLine(err()))) {
       PaperFigures figures =
-          orUsageError(
-              () -> {
-                checkArgument(
-                    injections >= 2 && injections <= 720,
-                    "--injections must be from 2 to 720, not %s",
-                    injections);
-                return new PaperFigures(
-                    queue, replicas.stream().distinct().toList(), injections, seeds, seed);
-              });
+          orUsageError(() -> {
+            checkArgument(
+                injections >= 2 && injections <= 720,
+                "--injections must be from 2 to 720, not %s",
+                injections);
+            return new PaperFigures(
+                queue, replicas.stream().distinct().toList(), injections, seeds, seed);
+          });
       out().println(figures.write(folder, scratch.path()));
     } catch (CompletionException e) {
       throw new CliException(ExitCode.FAILED, "a run failed: " + e.getCause().getMessage());

@@ -157,15 +157,14 @@ public final class PlacementCommand extends LocalCommand {
     }
     Map<String, Double> simulated = simulate ? simulate(sites, placements) : Map.of();
     List<Choice> choices = new ArrayList<>();
-    placements.forEach(
-        (name, at) ->
-            choices.add(
-                new Choice(
-                    name,
-                    Arrays.stream(at).mapToObj(sites::label).toList(),
-                    processing + ranking.millis(at),
-                    processing + ranking.millisAfterFailure(at),
-                    simulated.getOrDefault(name, Double.NaN))));
+    placements.forEach((name, at) ->
+        choices.add(
+            new Choice(
+                name,
+                Arrays.stream(at).mapToObj(sites::label).toList(),
+                processing + ranking.millis(at),
+                processing + ranking.millisAfterFailure(at),
+                simulated.getOrDefault(name, Double.NaN))));
     if (json) {
       out().println(ResultFolder.json(choices));
     } else {

@@ -238,9 +238,8 @@ public final class ClusterProcesses implements AutoCloseable {
   /** Sets configuration values of the cluster. */
   public void configure(Map<String, String> values) {
     ConfigurationApi api = api(0, ConfigurationApi.class);
-    values.forEach(
-        (key, value) ->
-            api.putConfiguration(new Key(key), Optional.empty(), new ConfigurationRequest(value)));
+    values.forEach((key, value) ->
+        api.putConfiguration(new Key(key), Optional.empty(), new ConfigurationRequest(value)));
   }
 
   /**

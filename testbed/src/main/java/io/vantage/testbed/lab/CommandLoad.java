@@ -156,10 +156,9 @@ public final class CommandLoad implements AutoCloseable {
     FlowApi api = replica.of(FlowApi.class);
     for (DatapathId dpid : switches) {
       api.listFlows(Optional.of(dpid), EntryFilter.ALL, Optional.empty(), false, false)
-          .forEach(
-              flow ->
-                  missing.remove(
-                      new Acknowledged(dpid, flow.rule().match().toMatch(TargetSwitch.ANY))));
+          .forEach(flow ->
+              missing.remove(
+                  new Acknowledged(dpid, flow.rule().match().toMatch(TargetSwitch.ANY))));
     }
     return missing;
   }

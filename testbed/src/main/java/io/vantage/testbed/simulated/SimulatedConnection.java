@@ -114,12 +114,11 @@ public final class SimulatedConnection implements SwitchChannel {
 
   /** Delivers an event to the replica, unless the connection has ended by then. */
   void report(Consumer<SwitchListener> event) {
-    toReplica(
-        () -> {
-          if (!closed) {
-            event.accept(listener);
-          }
-        });
+    toReplica(() -> {
+      if (!closed) {
+        event.accept(listener);
+      }
+    });
   }
 
   private void toReplica(Runnable arrival) {
@@ -136,18 +135,17 @@ public final class SimulatedConnection implements SwitchChannel {
 
   private <T> CompletableFuture<T> ask(Supplier<T> request) {
     CompletableFuture<T> reply = new CompletableFuture<>();
-    toSwitch(
-        () -> {
-          try {
-            if (closed) {
-              throw new SwitchGoneException("the connection is cut");
-            }
-            T value = request.get();
-            toReplica(() -> reply.complete(value));
-          } catch (SwitchRefusedException | SwitchGoneException e) {
-            toReplica(() -> reply.completeExceptionally(e));
-          }
-        });
+    toSwitch(() -> {
+      try {
+        if (closed) {
+          throw new SwitchGoneException("the connection is cut");
+        }
+        T value = request.get();
+        toReplica(() -> reply.complete(value));
+      } catch (SwitchRefusedException | SwitchGoneException e) {
+        toReplica(() -> reply.completeExceptionally(e));
+      }
+    });
     return reply;
   }
 
@@ -168,24 +166,22 @@ public final class SimulatedConnection implements SwitchChannel {
 
   @Override
   public boolean send(SwitchMessage message) {
-    toSwitch(
-        () -> {
-          if (!closed) {
-            var unused = execute(message);
-          }
-        });
+    toSwitch(() -> {
+      if (!closed) {
+        var unused = execute(message);
+      }
+    });
     return !closed;
   }
 
   @Override
   public CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages) {
-    return ask(
-        () -> {
-          Map<Integer, SwitchError> errors = new HashMap<>();
-          IntStream.range(0, messages.size())
-              .forEach(i -> execute(messages.get(i)).ifPresent(error -> errors.put(i, error)));
-          return errors;
-        });
+    return ask(() -> {
+      Map<Integer, SwitchError> errors = new HashMap<>();
+      IntStream.range(0, messages.size())
+          .forEach(i -> execute(messages.get(i)).ifPresent(error -> errors.put(i, error)));
+      return errors;
+    });
   }
 
   @Override

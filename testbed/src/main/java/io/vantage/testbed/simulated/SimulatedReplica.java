@@ -102,15 +102,14 @@ public final class SimulatedReplica {
       }
       created.accept(this);
       (raftOnly.isPresent() ? cluster.start() : controller.start())
-          .whenComplete(
-              (done, error) -> {
-                started = error == null;
-                if (started) {
-                  readyListener.run();
-                } else {
-                  failed.accept(error);
-                }
-              });
+          .whenComplete((done, error) -> {
+            started = error == null;
+            if (started) {
+              readyListener.run();
+            } else {
+              failed.accept(error);
+            }
+          });
     } catch (RuntimeException | LinkageError e) {
       failed.accept(e);
     }

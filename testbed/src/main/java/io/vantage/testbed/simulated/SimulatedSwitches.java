@@ -37,11 +37,10 @@ public final class SimulatedSwitches {
     this.simulation = simulation;
     topology
         .switches()
-        .forEach(
-            node ->
-                switches.put(
-                    node.datapathId(),
-                    new Switch(node.datapathId(), EmulatedNetwork.portsOf(node, topology))));
+        .forEach(node ->
+            switches.put(
+                node.datapathId(),
+                new Switch(node.datapathId(), EmulatedNetwork.portsOf(node, topology))));
     topology
         .links()
         .forEach(link -> Stream.of(link.a(), link.b()).forEach(end -> links.put(end, link)));

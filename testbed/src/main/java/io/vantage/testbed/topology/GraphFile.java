@@ -87,9 +87,8 @@ record GraphFile(List<Element> nodes, List<Element> edges, boolean isDirected) {
       if (xml.isStartElement()) {
         Element element = new Element(xml.getLocation().getLineNumber());
         IntStream.range(0, xml.getAttributeCount())
-            .forEach(
-                i ->
-                    element.attributes.put(xml.getAttributeLocalName(i), xml.getAttributeValue(i)));
+            .forEach(i ->
+                element.attributes.put(xml.getAttributeLocalName(i), xml.getAttributeValue(i)));
         open.push(element);
         content.setLength(0);
       } else if (xml.isCharacters()) {
@@ -113,14 +112,11 @@ record GraphFile(List<Element> nodes, List<Element> edges, boolean isDirected) {
     }
     for (Element key : byTag.get("key")) {
       key.get("default")
-          .ifPresent(
-              value ->
-                  byTag
-                      .get(key.get("for").orElse(""))
-                      .forEach(
-                          each ->
-                              each.attributes.putIfAbsent(
-                                  namesOfKeys.get(key.require("id")), value)));
+          .ifPresent(value ->
+              byTag
+                  .get(key.get("for").orElse(""))
+                  .forEach(each ->
+                      each.attributes.putIfAbsent(namesOfKeys.get(key.require("id")), value)));
     }
     return new GraphFile(
         byTag.get("node"),
@@ -170,10 +166,8 @@ record GraphFile(List<Element> nodes, List<Element> edges, boolean isDirected) {
 
   private static Element element(int line, JsonNode json) {
     Element element = new Element(line);
-    json.forEachEntry(
-        (key, value) ->
-            element.attributes.put(
-                key, value.isContainerNode() ? value.toString() : value.asText("")));
+    json.forEachEntry((key, value) ->
+        element.attributes.put(key, value.isContainerNode() ? value.toString() : value.asText("")));
     if (json.isArray()) {
       element.attributes.putAll(
           Map.of("source", json.path(0).asText(), "target", json.path(1).asText()));

@@ -30,10 +30,8 @@ public final class Locations {
       nodes.put("r" + (i + 1), topology.switches().get(replicas[i]));
     }
     Map<String, String> values = new LinkedHashMap<>();
-    nodes.forEach(
-        (name, node) ->
-            node.coordinates()
-                .ifPresent(at -> values.put("place." + name, value(node.label(), at))));
+    nodes.forEach((name, node) ->
+        node.coordinates().ifPresent(at -> values.put("place." + name, value(node.label(), at))));
     return values;
   }
 

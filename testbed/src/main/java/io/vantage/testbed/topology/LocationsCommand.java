@@ -43,10 +43,9 @@ public final class LocationsCommand extends LocalCommand {
   @Override
   public Integer call() {
     Map<String, String> values = orUsageError(this::values);
-    values.forEach(
-        (key, value) ->
-            api.of(ConfigurationApi.class)
-                .putConfiguration(new Key(key), Optional.empty(), new ConfigurationRequest(value)));
+    values.forEach((key, value) ->
+        api.of(ConfigurationApi.class)
+            .putConfiguration(new Key(key), Optional.empty(), new ConfigurationRequest(value)));
     api.print(values, values.size() + " locations stored");
     return 0;
   }

@@ -106,15 +106,14 @@ public final class SitesCommand extends LocalCommand {
     Table table = new Table("FROM", "TO", "DELAY MS", "MBIT/S");
     network
         .links()
-        .forEach(
-            link ->
-                table.row(
-                    names.get(link.a().datapathId()),
-                    names.get(link.b().datapathId()),
-                    decimal(link.delay().toNanos() / 1e6),
-                    link.megabitsPerSecond()
-                        .map(rate -> decimal(rate).replace(".00", ""))
-                        .orElse("-")));
+        .forEach(link ->
+            table.row(
+                names.get(link.a().datapathId()),
+                names.get(link.b().datapathId()),
+                decimal(link.delay().toNanos() / 1e6),
+                link.megabitsPerSecond()
+                    .map(rate -> decimal(rate).replace(".00", ""))
+                    .orElse("-")));
     table.print(out());
   }
 
@@ -149,13 +148,12 @@ public final class SitesCommand extends LocalCommand {
     ArrayNode hosts = all.putArray("hosts");
     network
         .hosts()
-        .forEach(
-            host ->
-                hosts
-                    .addObject()
-                    .put("name", host.name())
-                    .put("dpid", host.attachedTo().datapathId())
-                    .put("port", host.attachedTo().port()));
+        .forEach(host ->
+            hosts
+                .addObject()
+                .put("name", host.name())
+                .put("dpid", host.attachedTo().datapathId())
+                .put("port", host.attachedTo().port()));
     return all;
   }
 }

@@ -214,14 +214,11 @@ final class TopologyFile {
   private static Optional<Double> degrees(Element node, String... names) {
     return node.get(names)
         .filter(text -> !text.equals("None"))
-        .map(
-            text ->
-                Optional.ofNullable(Doubles.tryParse(text))
-                    .orElseThrow(
-                        () ->
-                            GraphFile.error(
-                                node.line(),
-                                "the %s '%s' is not a number".formatted(names[0], text))))
+        .map(text ->
+            Optional.ofNullable(Doubles.tryParse(text))
+                .orElseThrow(() ->
+                    GraphFile.error(
+                        node.line(), "the %s '%s' is not a number".formatted(names[0], text))))
         .filter(value -> !value.isNaN());
   }
 
@@ -249,9 +246,8 @@ final class TopologyFile {
     Coordinates start = Coordinates.centreOf(coordinates.values());
     missing.forEach(id -> coordinates.put(id, start));
     for (int round = 0; round < ESTIMATION_ROUNDS; round++) {
-      neighbours.forEach(
-          (id, around) ->
-              coordinates.put(id, Coordinates.centreOf(Lists.transform(around, coordinates::get))));
+      neighbours.forEach((id, around) ->
+          coordinates.put(id, Coordinates.centreOf(Lists.transform(around, coordinates::get))));
     }
   }
 
@@ -260,11 +256,10 @@ final class TopologyFile {
         edge.element
             .get("delay", "latency", "delay_ms", "latency_ms")
             .map(Quantity.MILLISECONDS::parse)
-            .or(
-                () ->
-                    edge.element
-                        .get("length", "dist", "distance", "km", "length_km")
-                        .map(km -> Quantity.KILOMETRES.parse(km) / Coordinates.FIBRE_KM_PER_MILLI))
+            .or(() ->
+                edge.element
+                    .get("length", "dist", "distance", "km", "length_km")
+                    .map(km -> Quantity.KILOMETRES.parse(km) / Coordinates.FIBRE_KM_PER_MILLI))
             .or(builder::defaultDelayMillis);
     checkArgument(
         millis.isPresent() || !coordinates.isEmpty(),

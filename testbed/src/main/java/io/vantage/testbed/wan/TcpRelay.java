@@ -130,16 +130,15 @@ public final class TcpRelay implements AutoCloseable {
   private void accept(Route route, Channel client) {
     connector(client.eventLoop())
         .connect(route.target)
-        .addListener(
-            (ChannelFuture done) -> {
-              if (done.isSuccess()) {
-                join(route, client, done.channel());
-              } else {
-                client.config().setOption(ChannelOption.SO_LINGER, 0);
-                client.close();
-                targets.get(route.target).check();
-              }
-            });
+        .addListener((ChannelFuture done) -> {
+          if (done.isSuccess()) {
+            join(route, client, done.channel());
+          } else {
+            client.config().setOption(ChannelOption.SO_LINGER, 0);
+            client.close();
+            targets.get(route.target).check();
+          }
+        });
   }
 
   private void join(Route route, Channel client, Channel server) {
@@ -154,11 +153,8 @@ public final class TcpRelay implements AutoCloseable {
     // Keep both delay lines until both channels are closed, because either may still hold data.
     client
         .closeFuture()
-        .addListener(
-            first ->
-                server
-                    .closeFuture()
-                    .addListener(last -> lines.removeAll(List.of(forward, backward))));
+        .addListener(first ->
+            server.closeFuture().addListener(last -> lines.removeAll(List.of(forward, backward))));
     server.closeFuture().addListener(closed -> targets.get(route.target).check());
     forward.open();
     backward.open();

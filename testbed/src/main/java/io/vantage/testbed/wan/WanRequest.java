@@ -49,11 +49,10 @@ final class WanRequest {
 
   /** Changes one endpoint, or the path between two. */
   void change(List<String> endpoints, WanChange change) {
-    send(
-        wan ->
-            endpoints.size() == 1
-                ? wan.changeEndpoint(endpoints.get(0), change)
-                : wan.changePath(endpoints.get(0), endpoints.get(1), change));
+    send(wan ->
+        endpoints.size() == 1
+            ? wan.changeEndpoint(endpoints.get(0), change)
+            : wan.changePath(endpoints.get(0), endpoints.get(1), change));
   }
 
   /** Sends a request and prints the response, which is always the status of the whole network. */

@@ -169,11 +169,9 @@ class ClusterCommandsTest {
     ApiClient api = new ApiClient(List.of(replica.url()), TIMEOUT);
     await()
         .ignoreExceptions()
-        .until(
-            () ->
-                api.of(HealthApi.class).getHealth().ready()
-                    && api.of(AppMapApi.class).listEntries(APP, MAP, Optional.empty()).size()
-                        == count);
+        .until(() ->
+            api.of(HealthApi.class).getHealth().ready()
+                && api.of(AppMapApi.class).listEntries(APP, MAP, Optional.empty()).size() == count);
   }
 
   /** After the first replica, the others die too. */
@@ -248,7 +246,8 @@ class ClusterCommandsTest {
     byte[] answer =
         """
         {"replica": "r1", "ready": true, "reasons": [], "warnings": [],
-         "process": 0, "data": "/run/data", "replicas": [], "tokenFiles": [], "proof": ""}"""
+         "process": 0, "data": "/run/data", "replicas": [], "tokenFiles": [], "proof": ""}\
+        """
             .getBytes(UTF_8);
     String last = "127.0.0." + LocalCluster.MAX_REPLICAS;
     HttpServer controller =

@@ -16,13 +16,9 @@ class MininetNetworkTest {
   @Test
   void shouldSayWhyMininetEnded() throws IOException {
     Files.writeString(scripts.resolve("scenario.py"), "raise SystemExit('no bridge for you')");
-    assertThatThrownBy(
-            () ->
-                new MininetNetwork(
-                    scripts,
-                    "linear,2",
-                    List.of(new LocalReplica(1, scripts)),
-                    scripts.resolve("log")))
+    assertThatThrownBy(() ->
+            new MininetNetwork(
+                scripts, "linear,2", List.of(new LocalReplica(1, scripts)), scripts.resolve("log")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("Mininet ended: no bridge for you");
   }

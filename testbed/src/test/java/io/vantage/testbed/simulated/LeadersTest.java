@@ -105,12 +105,11 @@ class LeadersTest {
             replica
                 .network()
                 .submit(command)
-                .whenComplete(
-                    (receipt, error) -> {
-                      answered++;
-                      failed += error == null ? 0 : 1;
-                      longestMillis = Math.max(longestMillis, (simulation.now() - begin) / 1e6);
-                    }));
+                .whenComplete((receipt, error) -> {
+                  answered++;
+                  failed += error == null ? 0 : 1;
+                  longestMillis = Math.max(longestMillis, (simulation.now() - begin) / 1e6);
+                }));
   }
 
   private void call(ReplicaId at, Consumer<Controller> request) {

@@ -120,12 +120,11 @@ class LinkFaultsTest {
     controller
         .network()
         .view()
-        .subscribe(
-            (partition, index, event) -> {
-              if (event instanceof LinkChanged link && link.change() == Change.REMOVED) {
-                linksLost++;
-              }
-            });
+        .subscribe((partition, index, event) -> {
+          if (event instanceof LinkChanged link && link.change() == Change.REMOVED) {
+            linksLost++;
+          }
+        });
   }
 
   private static int links(NetworkView view) {

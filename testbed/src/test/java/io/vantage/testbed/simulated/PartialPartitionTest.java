@@ -105,14 +105,13 @@ class PartialPartitionTest {
   private void cut(String links) {
     cluster
         .network()
-        .filter(
-            (from, to, subject, isResponse, payload) -> {
-              String a = from.name().substring(1);
-              String b = to.name().substring(1);
-              return !links.contains(a + "-" + b)
-                  && !links.contains(b + "-" + a)
-                  && (isResponse || !links.contains(a + ">" + b));
-            });
+        .filter((from, to, subject, isResponse, payload) -> {
+          String a = from.name().substring(1);
+          String b = to.name().substring(1);
+          return !links.contains(a + "-" + b)
+              && !links.contains(b + "-" + a)
+              && (isResponse || !links.contains(a + ">" + b));
+        });
   }
 
   @ParameterizedTest
@@ -192,11 +191,10 @@ class PartialPartitionTest {
             it ->
                 it.network()
                     .submit(command)
-                    .handle(
-                        (receipt, error) ->
-                            error == null
-                                ? done.complete(receipt)
-                                : done.completeExceptionally(error)));
+                    .handle((receipt, error) ->
+                        error == null
+                            ? done.complete(receipt)
+                            : done.completeExceptionally(error)));
     done.join();
   }
 
@@ -217,10 +215,8 @@ class PartialPartitionTest {
     cut("1>2");
     simulation.sleep(PROMISED);
     assertThat(cluster.ids())
-        .allSatisfy(
-            id ->
-                assertThat(at(id).cluster().connectivity().cuts())
-                    .hasToString("[r1 cannot reach r2]"));
+        .allSatisfy(id ->
+            assertThat(at(id).cluster().connectivity().cuts()).hasToString("[r1 cannot reach r2]"));
 
     cut("");
     simulation.sleep(Duration.ofSeconds(2));

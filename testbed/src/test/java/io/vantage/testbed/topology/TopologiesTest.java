@@ -186,9 +186,9 @@ class TopologiesTest {
     TopologySpec topology =
         gml(
             """
-        node [ id 1 lat 0 lon 177 ] node [ id 2 label "K&#246;ln" ] node [ id 3 lat 0 lon 0 ] node [ id 4 lat 0 lon -177 ]
-        edge [ source 1 target 2 id "e0" ] edge [ source 2 target 3 ] edge [ source 3 target 4 ]
-        """,
+            node [ id 1 lat 0 lon 177 ] node [ id 2 label "K&#246;ln" ] node [ id 3 lat 0 lon 0 ] node [ id 4 lat 0 lon -177 ]
+            edge [ source 1 target 2 id "e0" ] edge [ source 2 target 3 ] edge [ source 3 target 4 ]
+            """,
             "");
 
     assertThat(topology.links())
@@ -230,9 +230,9 @@ class TopologiesTest {
     TopologySpec topology =
         gml(
             """
-        directed 1 node [ id 0 ] node [ id 1 lat 250 lon 20 ] node [ id 2 lat 30 lon 20 ]
-        edge [ source 1 target 2 dist 100 LinkSpeedRaw 2.5E9 ] edge [ source 2 target 1 dist 100 ]
-        """,
+            directed 1 node [ id 0 ] node [ id 1 lat 250 lon 20 ] node [ id 2 lat 30 lon 20 ]
+            edge [ source 1 target 2 dist 100 LinkSpeedRaw 2.5E9 ] edge [ source 2 target 1 dist 100 ]
+            """,
             "");
 
     assertThat(topology.repairs().toString())
@@ -297,21 +297,21 @@ class TopologiesTest {
         Files.writeString(
             folder.resolve("two.gml"),
             """
-      graph [
-        multigraph 1
-        node [ id 0 label "New York" Longitude -74.00597 Latitude 40.71427 ]
-        node [ id 1 label "Chicago" Longitude -87.65005 Latitude 41.85003 ]
-        edge [ source 0 target 1 LinkType "OC-192" ]
-      ]
-      """);
+            graph [
+              multigraph 1
+              node [ id 0 label "New York" Longitude -74.00597 Latitude 40.71427 ]
+              node [ id 1 label "Chicago" Longitude -87.65005 Latitude 41.85003 ]
+              edge [ source 0 target 1 LinkType "OC-192" ]
+            ]
+            """);
     Path json =
         Files.writeString(
             folder.resolve("two.json"),
             """
-      {"nodes": [{"id": "New York", "pos": [-74.00597, 40.71427]},
-                 {"id": 7, "name": "Chicago", "lat": 41.85003, "lon": -87.65005}],
-       "edges": [{"source": "New York", "target": 7}]}
-      """);
+            {"nodes": [{"id": "New York", "pos": [-74.00597, 40.71427]},
+                       {"id": 7, "name": "Chicago", "lat": 41.85003, "lon": -87.65005}],
+             "edges": [{"source": "New York", "target": 7}]}
+            """);
 
     for (Path file : List.of(gml, json)) {
       TopologySpec read = Topologies.of(file.toString());
@@ -346,9 +346,9 @@ class TopologiesTest {
         Files.writeString(
             folder.resolve("a.json"),
             """
-      {"nodes": [{"id": "a", "pos": [0.1, 0.9]}, {"id": "b", "pos": [0.5, 0.2]}],
-       "links": [{"source": 0, "target": 1, "delay": 20}]}
-      """);
+            {"nodes": [{"id": "a", "pos": [0.1, 0.9]}, {"id": "b", "pos": [0.5, 0.2]}],
+             "links": [{"source": 0, "target": 1, "delay": 20}]}
+            """);
     Path gml = Files.writeString(folder.resolve("a.gml"), "graph [ node [ id 1 ] node [ id 1 ] ]");
 
     assertThat(Topologies.of(json.toString()).warnings().toString())

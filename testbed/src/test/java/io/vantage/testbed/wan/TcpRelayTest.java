@@ -169,10 +169,9 @@ class TcpRelayTest {
     callee.close();
     assertThat(caller.getInputStream().read()).isEqualTo(-1);
     await()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> new Socket(listen.getAddress(), listen.getPort()).close())
-                    .isInstanceOf(SocketException.class));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> new Socket(listen.getAddress(), listen.getPort()).close())
+                .isInstanceOf(SocketException.class));
 
     target = opened(new ServerSocket(port, 16, HERE));
     caller = dial();
@@ -197,16 +196,15 @@ class TcpRelayTest {
     int blocks = 1_000; // 64 MiB: more than all buffers on the way
     byte[] block = new byte[1 << 16];
     Thread writer =
-        new Thread(
-            () -> {
-              try {
-                for (int i = 0; i < blocks; i++) {
-                  caller.getOutputStream().write(block);
-                }
-              } catch (IOException e) {
-                // The test has ended.
-              }
-            });
+        new Thread(() -> {
+          try {
+            for (int i = 0; i < blocks; i++) {
+              caller.getOutputStream().write(block);
+            }
+          } catch (IOException e) {
+            // The test has ended.
+          }
+        });
     writer.setDaemon(true);
     writer.start();
     writer.join(500);

@@ -99,10 +99,9 @@ class WanEmulatorTest {
   void shouldNameWhatIsWrong(String a, String b, double millis, int status, String rule) {
     WanChange delay = WanChange.delay(millis);
 
-    assertThatThrownBy(
-            () ->
-                Objects.requireNonNull(
-                    b == null ? wan.changeEndpoint(a, delay) : wan.changePath(a, b, delay)))
+    assertThatThrownBy(() ->
+            Objects.requireNonNull(
+                b == null ? wan.changeEndpoint(a, delay) : wan.changePath(a, b, delay)))
         .hasMessageContaining(rule)
         .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.status()).isEqualTo(status));
   }

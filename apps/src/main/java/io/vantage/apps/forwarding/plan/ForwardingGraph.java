@@ -63,20 +63,17 @@ public final class ForwardingGraph {
     this.isProtectable = hasLoops && !new Cables(topology, tree.shared).areTooMany();
     this.hasSpareCable = topology.links().stream().anyMatch(this::isSpareCable);
     this.nextHopsOnTree =
-        Suppliers.memoize(
-            () ->
-                new NextHops(
-                    Sets.filter(
-                        tree.links(), link -> isUsable(link) || tree.bypassed.contains(link)),
-                    link -> 1));
+        Suppliers.memoize(() ->
+            new NextHops(
+                Sets.filter(tree.links(), link -> isUsable(link) || tree.bypassed.contains(link)),
+                link -> 1));
     this.nextHops =
-        Suppliers.memoize(
-            () ->
-                new NextHops(
-                    Sets.filter(topology.links(), this::isUsable),
-                    link ->
-                        costs.getOrDefault(link, 1L)
-                            + (isConnected(link.from()) ? 0 : DISCONNECTED_COST)));
+        Suppliers.memoize(() ->
+            new NextHops(
+                Sets.filter(topology.links(), this::isUsable),
+                link ->
+                    costs.getOrDefault(link, 1L)
+                        + (isConnected(link.from()) ? 0 : DISCONNECTED_COST)));
   }
 
   private boolean isSpareCable(Link link) {

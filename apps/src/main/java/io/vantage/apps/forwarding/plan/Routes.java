@@ -92,13 +92,12 @@ record Routes(ForwardingPlan plan, Installed installed) {
   private Optional<SwitchInfo> behind(ConnectPoint port) {
     return plan.graph.neighbours(port).stream()
         .findFirst()
-        .or(
-            () ->
-                plan.snapshot.inUse().detoured().stream()
-                    .filter(link -> link.from().equals(port))
-                    .filter(link -> !plan.topology.isUp(port) || !plan.topology.isUp(link.to()))
-                    .map(link -> link.to().dpid())
-                    .findFirst())
+        .or(() ->
+            plan.snapshot.inUse().detoured().stream()
+                .filter(link -> link.from().equals(port))
+                .filter(link -> !plan.topology.isUp(port) || !plan.topology.isUp(link.to()))
+                .map(link -> link.to().dpid())
+                .findFirst())
         .map(plan.topology.switches()::get);
   }
 
@@ -109,14 +108,13 @@ record Routes(ForwardingPlan plan, Installed installed) {
    */
   Optional<SwitchInfo> floodingSwitch(Host host, Predicate<Order<?>> counts) {
     return plan.topology.switches().values().stream()
-        .filter(
-            sw ->
-                plan.snapshot.hasRulesForAllHosts()
-                    && sw.connected()
-                    && sw.hasOvsExtensions()
-                    && installed.mayFloodUnknownHosts(sw.id())
-                    && installed.route(sw, HostKey.of(host)).filter(counts).isEmpty()
-                    && !plan.graph.portsOnTree(sw.id(), host.location()).isEmpty())
+        .filter(sw ->
+            plan.snapshot.hasRulesForAllHosts()
+                && sw.connected()
+                && sw.hasOvsExtensions()
+                && installed.mayFloodUnknownHosts(sw.id())
+                && installed.route(sw, HostKey.of(host)).filter(counts).isEmpty()
+                && !plan.graph.portsOnTree(sw.id(), host.location()).isEmpty())
         .findFirst();
   }
 
@@ -126,12 +124,11 @@ record Routes(ForwardingPlan plan, Installed installed) {
   Optional<SwitchInfo> switchWithShortcut(SwitchInfo from, HostKey host) {
     return plan.topology.switches().values().stream()
         .filter(sw -> sw.connected() && plan.topology.areJoined(from.id(), sw.id()))
-        .filter(
-            sw ->
-                plan.topology
-                    .hostSeenFrom(sw.id(), host)
-                    .filter(known -> !plan.nextHops(sw, known).isEmpty())
-                    .isEmpty())
+        .filter(sw ->
+            plan.topology
+                .hostSeenFrom(sw.id(), host)
+                .filter(known -> !plan.nextHops(sw, known).isEmpty())
+                .isEmpty())
         .filter(sw -> installed.route(sw, host).filter(route -> leavesTree(sw, route)).isPresent())
         .findFirst();
   }

@@ -51,16 +51,15 @@ public record Snapshot(
     for (SwitchInfo sw : topology.switches().values()) {
       installed
           .roles(sw.id())
-          .forEach(
-              (number, order) -> {
-                ConnectPoint port = new ConnectPoint(sw.id(), number);
-                if (order.value() == PortRole.TREE) {
-                  open.add(port);
-                }
-                if (!sw.connected() && (order.isPending() || order.value().isOpen())) {
-                  (order.isPending() ? perhapsFrozen : frozen).add(port);
-                }
-              });
+          .forEach((number, order) -> {
+            ConnectPoint port = new ConnectPoint(sw.id(), number);
+            if (order.value() == PortRole.TREE) {
+              open.add(port);
+            }
+            if (!sw.connected() && (order.isPending() || order.value().isOpen())) {
+              (order.isPending() ? perhapsFrozen : frozen).add(port);
+            }
+          });
     }
     frozen.addAll(perhapsFrozen);
     Set<Link> detoured =

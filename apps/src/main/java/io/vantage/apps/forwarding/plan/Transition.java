@@ -259,12 +259,11 @@ public final class Transition {
    */
   private Optional<Wait> beforeOpening() {
     return until(times.treeNanos(), FORWARD_DELAY)
-        .or(
-            () ->
-                plan.topology.connected().stream()
-                    .filter(dpid -> isClosing(dpid) || mayFloodOutsideThePlan(dpid))
-                    .<Wait>map(Wait.Confirmation::new)
-                    .findFirst());
+        .or(() ->
+            plan.topology.connected().stream()
+                .filter(dpid -> isClosing(dpid) || mayFloodOutsideThePlan(dpid))
+                .<Wait>map(Wait.Confirmation::new)
+                .findFirst());
   }
 
   /**
@@ -276,14 +275,13 @@ public final class Transition {
 
   private boolean mayFloodOutsideThePlan(DatapathId dpid) {
     return installed.roles(dpid).entrySet().stream()
-        .anyMatch(
-            each -> {
-              PortRole target = plan.roleOf(new ConnectPoint(dpid, each.getKey()));
-              PortRole old = each.getValue().value();
-              boolean isAllowed =
-                  target == PortRole.TREE || (target == PortRole.EDGE && old == PortRole.EDGE);
-              return !isAllowed && (old.isOpen() || each.getValue().isPending());
-            });
+        .anyMatch(each -> {
+          PortRole target = plan.roleOf(new ConnectPoint(dpid, each.getKey()));
+          PortRole old = each.getValue().value();
+          boolean isAllowed =
+              target == PortRole.TREE || (target == PortRole.EDGE && old == PortRole.EDGE);
+          return !isAllowed && (old.isOpen() || each.getValue().isPending());
+        });
   }
 
   // ---- 3. routes
@@ -357,9 +355,8 @@ public final class Transition {
     return routes
         .unfinishedSwitch(
             sw, host, other -> other.id().equals(host.location().dpid()) || isJunction(other))
-        .map(
-            other ->
-                Step.waiting(common.isEmpty() ? old : common, new Wait.Confirmation(other.id())))
+        .map(other ->
+            Step.waiting(common.isEmpty() ? old : common, new Wait.Confirmation(other.id())))
         .orElse(next);
   }
 
@@ -375,9 +372,8 @@ public final class Transition {
             ? routes.switchWithShortcut(sw, host)
             : Optional.empty();
     return shortcut
-        .map(
-            other ->
-                Step.waiting(Optional.of(List.<Integer>of()), new Wait.Confirmation(other.id())))
+        .map(other ->
+            Step.waiting(Optional.of(List.<Integer>of()), new Wait.Confirmation(other.id())))
         .orElse(Step.done(Optional.empty()));
   }
 

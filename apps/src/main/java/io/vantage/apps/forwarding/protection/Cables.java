@@ -54,11 +54,10 @@ public record Cables(Topology topology, Set<ConnectPoint> shared) {
   /** Returns the cables between some switches, in both directions and in order. */
   List<Link> between(Set<DatapathId> switches) {
     return topology.links().stream()
-        .filter(
-            link ->
-                switches.contains(link.from().dpid())
-                    && switches.contains(link.to().dpid())
-                    && contains(link))
+        .filter(link ->
+            switches.contains(link.from().dpid())
+                && switches.contains(link.to().dpid())
+                && contains(link))
         .toList();
   }
 

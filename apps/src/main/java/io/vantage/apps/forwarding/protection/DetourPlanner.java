@@ -100,9 +100,8 @@ public final class DetourPlanner implements Input {
     }
     if (!missing.isEmpty()) {
       Set<Integer> taken = takenTags();
-      missing.forEach(
-          (link, path) ->
-              takeTag(path, taken).ifPresent(tag -> detours.add(new Detour(tag, link, path))));
+      missing.forEach((link, path) ->
+          takeTag(path, taken).ifPresent(tag -> detours.add(new Detour(tag, link, path))));
     }
     return detours.stream();
   }
@@ -150,9 +149,8 @@ public final class DetourPlanner implements Input {
   private Set<Integer> takenTags() {
     Set<Integer> tags = new HashSet<>(Collections2.transform(published.all(), Detour::tag));
     context.network().topology().switches().keySet().stream()
-        .flatMap(
-            dpid ->
-                context.rules().entries(dpid, entry -> DetourRules.includes(entry.rule())).stream())
+        .flatMap(dpid ->
+            context.rules().entries(dpid, entry -> DetourRules.includes(entry.rule())).stream())
         .flatMap(entry -> entry.rule().match().get(Field.VLAN_VID).stream())
         .forEach(vlan -> tags.add(vlan.number()));
     return tags;

@@ -86,10 +86,8 @@ public final class DetourRules {
               .build());
     }
     rules.add(rule(dpid, Stage.FLOOD, STRAY, ANY_TAG, GONE).build());
-    cables.forEach(
-        cable ->
-            rules.add(
-                rule(dpid, Stage.ACCESS, STRAY, ANY_TAG.and(from(cable.from())), GONE).build()));
+    cables.forEach(cable ->
+        rules.add(rule(dpid, Stage.ACCESS, STRAY, ANY_TAG.and(from(cable.from())), GONE).build()));
     Group reparse =
         new Group(
             dpid,

@@ -27,10 +27,9 @@ public final class Detours {
   private final List<Detour> aroundFailedLinks;
 
   private final Supplier<ListMultimap<DatapathId, FlowRule>> rules =
-      Suppliers.memoize(
-          () ->
-              Multimaps.index(
-                  byLink.values().stream().flatMap(DetourRules::of).iterator(), FlowRule::dpid));
+      Suppliers.memoize(() ->
+          Multimaps.index(
+              byLink.values().stream().flatMap(DetourRules::of).iterator(), FlowRule::dpid));
 
   public Detours(Set<Detour> published, Cables cables) {
     this.published = published;

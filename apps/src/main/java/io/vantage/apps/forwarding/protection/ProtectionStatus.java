@@ -37,19 +37,17 @@ public record ProtectionStatus(Link link, List<Link> detour, String note) {
     List<Link> usable = cables.between(topology.connected());
     Map<Link, Detour> inPlace = new HashMap<>();
     FactStore.read(view, Detour.class).keySet().stream()
-        .filter(
-            detour ->
-                cables.containsAll(detour.path())
-                    && detour.directions().allMatch(each -> isInPlace(each, view)))
+        .filter(detour ->
+            cables.containsAll(detour.path())
+                && detour.directions().allMatch(each -> isInPlace(each, view)))
         .forEach(detour -> inPlace.put(detour.link(), detour));
     return topology.links().stream()
         .filter(link -> link.startsAtSmallerPort() || !topology.links().contains(link.reversed()))
-        .map(
-            link ->
-                inPlace.containsKey(link)
-                    ? of(inPlace.get(link), view)
-                    : new ProtectionStatus(
-                        link, List.of(), whyOff.orElseGet(() -> whyNot(link, cables, usable))))
+        .map(link ->
+            inPlace.containsKey(link)
+                ? of(inPlace.get(link), view)
+                : new ProtectionStatus(
+                    link, List.of(), whyOff.orElseGet(() -> whyNot(link, cables, usable))))
         .toList();
   }
 
@@ -66,10 +64,9 @@ public record ProtectionStatus(Link link, List<Link> detour, String note) {
             .flatMap(each -> narrowLinkOf(each, view).stream())
             .filter(link -> measurement(link, view).isPresent())
             .findFirst()
-            .map(
-                link ->
-                    "full-size frames with a VLAN tag need an MTU of %d at %s and %s"
-                        .formatted(LinkMeasurement.MTU_FOR_TWO_TAGS, link.from(), link.to()))
+            .map(link ->
+                "full-size frames with a VLAN tag need an MTU of %d at %s and %s"
+                    .formatted(LinkMeasurement.MTU_FOR_TWO_TAGS, link.from(), link.to()))
             .orElse("");
     return new ProtectionStatus(detour.link(), detour.path(), note);
   }

@@ -62,15 +62,13 @@ record SmallNetwork(int size, List<Link> cables, Host host) {
     return Lists.cartesianProduct(Collections.nCopies(pairs.size(), List.of(0, 1, 2))).stream()
         .filter(counts -> Collections.frequency(counts, 2) <= maxDoubledLinks)
         .map(chosen -> cables(pairs, chosen))
-        .flatMap(
-            cables ->
-                IntStream.rangeClosed(1, size)
-                    .mapToObj(
-                        sw ->
-                            new SmallNetwork(
-                                size,
-                                cables,
-                                new Host(new MacAddress(2), 0, Set.of(), at(sw, EDGE_PORT), 0))))
+        .flatMap(cables ->
+            IntStream.rangeClosed(1, size)
+                .mapToObj(sw ->
+                    new SmallNetwork(
+                        size,
+                        cables,
+                        new Host(new MacAddress(2), 0, Set.of(), at(sw, EDGE_PORT), 0))))
         .filter(SmallNetwork::isConnected);
   }
 
@@ -165,10 +163,9 @@ record SmallNetwork(int size, List<Link> cables, Host host) {
     Topology whole = topology(cables.get(0), Knowledge.WORKING);
     Cables all = new Cables(whole, Set.of());
     return cables.stream()
-        .map(
-            cable ->
-                new Detour(
-                    cable.from().port(), cable, all.pathAround(cable, List.copyOf(whole.links()))))
+        .map(cable ->
+            new Detour(
+                cable.from().port(), cable, all.pathAround(cable, List.copyOf(whole.links()))))
         .filter(detour -> !detour.path().isEmpty())
         .collect(Collectors.toSet());
   }

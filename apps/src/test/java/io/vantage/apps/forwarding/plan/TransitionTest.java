@@ -198,9 +198,8 @@ class TransitionTest {
         for (int i = 0; i < network.size(); i++) {
           DatapathId dpid = new DatapathId(i + 1);
           advance(state.switches.of(dpid), decided.get(i))
-              .ifPresent(
-                  progress ->
-                      next.add(new State(state.switches.with(dpid, progress), state.knowledge)));
+              .ifPresent(progress ->
+                  next.add(new State(state.switches.with(dpid, progress), state.knowledge)));
         }
         int later = news.indexOf(state.knowledge) + 1;
         if (later < news.size()
@@ -221,11 +220,10 @@ class TransitionTest {
       Transition transition = transition(state.switches, state.knowledge);
       assertSafe(state.switches, transition);
       return transition.plan.topology.switches().values().stream()
-          .map(
-              sw ->
-                  state.switches.of(sw.id()).isConfirming()
-                      ? Rules.NONE
-                      : decide(transition, sw).value())
+          .map(sw ->
+              state.switches.of(sw.id()).isConfirming()
+                  ? Rules.NONE
+                  : decide(transition, sw).value())
           .toList();
     }
 

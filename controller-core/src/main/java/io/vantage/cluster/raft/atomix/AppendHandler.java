@@ -37,11 +37,10 @@ final class AppendHandler {
     if (request.prevLogTerm() != 0) {
       return engine
           .apply(request)
-          .thenCompose(
-              response ->
-                  response.status() != Status.OK || response.succeeded()
-                      ? completedFuture(response)
-                      : supplyAsync(() -> skipBack(request, response), replica.getThreadContext()));
+          .thenCompose(response ->
+              response.status() != Status.OK || response.succeeded()
+                  ? completedFuture(response)
+                  : supplyAsync(() -> skipBack(request, response), replica.getThreadContext()));
     }
 
     if (request.entries().isEmpty()) {

@@ -135,9 +135,8 @@ public final class BatchAppender {
             checked -> {
               long term = replica.getTerm();
               return appendOnce(checked)
-                  .thenApply(
-                      response ->
-                          new LeaderResponse(term, withViolations(response, batch, violations)));
+                  .thenApply(response ->
+                      new LeaderResponse(term, withViolations(response, batch, violations)));
             },
             replica.getThreadContext());
   }
@@ -149,9 +148,8 @@ public final class BatchAppender {
       return response;
     }
     List<Response.Result> results = new ArrayList<>(applied.results());
-    violations.forEach(
-        (position, reason) ->
-            results.add(position, new Response.Result(false, reason.getBytes(UTF_8))));
+    violations.forEach((position, reason) ->
+        results.add(position, new Response.Result(false, reason.getBytes(UTF_8))));
     return new Response.Applied(applied.index(), results);
   }
 

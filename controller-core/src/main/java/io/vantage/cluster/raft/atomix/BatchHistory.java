@@ -49,19 +49,17 @@ final class BatchHistory {
   byte[] encode() {
     ByteArrayDataOutput out = ByteStreams.newDataOutput();
     out.writeInt(proposers.size());
-    proposers.forEach(
-        (name, proposer) -> {
-          out.writeUTF(name);
-          out.writeLong(proposer.incarnation);
-          out.writeInt(proposer.responses.size());
-          proposer.responses.forEach(
-              (sequence, response) -> {
-                byte[] bytes = Response.encode(response);
-                out.writeLong(sequence);
-                out.writeInt(bytes.length);
-                out.write(bytes);
-              });
-        });
+    proposers.forEach((name, proposer) -> {
+      out.writeUTF(name);
+      out.writeLong(proposer.incarnation);
+      out.writeInt(proposer.responses.size());
+      proposer.responses.forEach((sequence, response) -> {
+        byte[] bytes = Response.encode(response);
+        out.writeLong(sequence);
+        out.writeInt(bytes.length);
+        out.write(bytes);
+      });
+    });
     return out.toByteArray();
   }
 

@@ -129,11 +129,10 @@ final class Followers {
   /** Records the response to an append, or to a chunk of a snapshot. */
   void onResponse(MemberId from) {
     find(from)
-        .ifPresent(
-            follower -> {
-              follower.heardNanos = System.nanoTime();
-              follower.followedNanos = follower.heardNanos;
-            });
+        .ifPresent(follower -> {
+          follower.heardNanos = System.nanoTime();
+          follower.followedNanos = follower.heardNanos;
+        });
   }
 
   private Optional<Follower> find(MemberId member) {

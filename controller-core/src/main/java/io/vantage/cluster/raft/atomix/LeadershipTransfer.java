@@ -85,17 +85,16 @@ public final class LeadershipTransfer {
       ReplicaId target, Duration limit, long deadline, CompletableFuture<TransferOutcome> outcome) {
     attempt(target, limit)
         .exceptionally(error -> new Aborted(id, Reason.NO_LEADER, "the leader does not answer"))
-        .thenAccept(
-            result -> {
-              if (result instanceof Aborted aborted
-                  && aborted.reason() == Reason.NO_LEADER
-                  && System.nanoTime() - deadline < 0) {
-                CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(() -> transferWithRetries(target, limit, deadline, outcome));
-              } else {
-                outcome.complete(result);
-              }
-            });
+        .thenAccept(result -> {
+          if (result instanceof Aborted aborted
+              && aborted.reason() == Reason.NO_LEADER
+              && System.nanoTime() - deadline < 0) {
+            CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(() -> transferWithRetries(target, limit, deadline, outcome));
+          } else {
+            outcome.complete(result);
+          }
+        });
   }
 
   private CompletableFuture<TransferOutcome> attempt(ReplicaId target, Duration limit) {

@@ -179,12 +179,11 @@ public final class NonVotingRejoin {
 
   /** Records which followers have the entries that this leader has just committed. */
   void onCommit() {
-    acknowledged.forEach(
-        (follower, last) -> {
-          if (last.term == replica.getTerm()) {
-            recordCommittedOnDisk(follower, Math.min(last.index, replica.getCommitIndex()));
-          }
-        });
+    acknowledged.forEach((follower, last) -> {
+      if (last.term == replica.getTerm()) {
+        recordCommittedOnDisk(follower, Math.min(last.index, replica.getCommitIndex()));
+      }
+    });
   }
 
   /** Reads the status of a replica that has the same voter list, and has heard this process. */
@@ -297,10 +296,9 @@ public final class NonVotingRejoin {
    */
   private boolean haveAllVotersOurLog() {
     return statusesOfVoters()
-            .filter(
-                each ->
-                    each.log().lastIndex() == replica.lastIndexOnDisk()
-                        && each.log().lastTerm() == replica.lastEntryTerm())
+            .filter(each ->
+                each.log().lastIndex() == replica.lastIndexOnDisk()
+                    && each.log().lastTerm() == replica.lastEntryTerm())
             .count()
         == voters.others().size();
   }
@@ -332,11 +330,10 @@ public final class NonVotingRejoin {
       // The leader may have sent its voter list only to our previous process.
       return voters
           .exchangeInTurn(leader)
-          .thenCompose(
-              exchangedLists ->
-                  CompletableFuture.failedFuture(
-                      new IllegalStateException(
-                          settings.local() + " had to ask for the membership first")));
+          .thenCompose(exchangedLists ->
+              CompletableFuture.failedFuture(
+                  new IllegalStateException(
+                      settings.local() + " had to ask for the membership first")));
     }
     recordCommittedOnDisk(leader, request.commitIndex());
     if (done.isDone()) {

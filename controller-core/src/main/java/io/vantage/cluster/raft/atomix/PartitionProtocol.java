@@ -91,41 +91,39 @@ public final class PartitionProtocol extends RaftServerCommunicator {
    */
   @Override
   public void registerPollHandler(Function<PollRequest, CompletableFuture<PollResponse>> handler) {
-    super.registerPollHandler(
-        request -> {
-          if (!replica.rejoin.done.isDone() || replica.electionTimer.hearsLeader()) {
-            return completedFuture(refusal(request));
-          }
-          return handler
-              .apply(request)
-              .thenApplyAsync(
-                  response ->
-                      response.accepted()
-                              && isBehindOurEmptyLog(request.lastLogTerm(), request.lastLogIndex())
-                          ? refusal(request)
-                          : response,
-                  replica.getThreadContext());
-        });
+    super.registerPollHandler(request -> {
+      if (!replica.rejoin.done.isDone() || replica.electionTimer.hearsLeader()) {
+        return completedFuture(refusal(request));
+      }
+      return handler
+          .apply(request)
+          .thenApplyAsync(
+              response ->
+                  response.accepted()
+                          && isBehindOurEmptyLog(request.lastLogTerm(), request.lastLogIndex())
+                      ? refusal(request)
+                      : response,
+              replica.getThreadContext());
+    });
   }
 
   /** Registers the vote handler. It refuses votes that the engine would wrongly grant. */
   @Override
   public void registerVoteHandler(Function<VoteRequest, CompletableFuture<VoteResponse>> handler) {
-    super.registerVoteHandler(
-        request ->
-            !replica.rejoin.done.isDone()
-                ? completedFuture(refusal(request.term()))
-                : handler
-                    .apply(request)
-                    .thenApplyAsync(
-                        response ->
-                            response.voted()
-                                    && (isBehindOurEmptyLog(
-                                            request.lastLogTerm(), request.lastLogIndex())
-                                        || !castVote(request))
-                                ? refusal(response.term())
-                                : response,
-                        replica.getThreadContext()));
+    super.registerVoteHandler(request ->
+        !replica.rejoin.done.isDone()
+            ? completedFuture(refusal(request.term()))
+            : handler
+                .apply(request)
+                .thenApplyAsync(
+                    response ->
+                        response.voted()
+                                && (isBehindOurEmptyLog(
+                                        request.lastLogTerm(), request.lastLogIndex())
+                                    || !castVote(request))
+                            ? refusal(response.term())
+                            : response,
+                    replica.getThreadContext()));
   }
 
   /** Casts this replica's only vote in a term, using {@link VoteGuard#claim}. */
@@ -211,27 +209,25 @@ public final class PartitionProtocol extends RaftServerCommunicator {
               replica.maintenance.followers.onSent(to);
               return super.append(to, outgoing);
             })
-        .thenApply(
-            response -> {
-              replica.rejoin.onAppendResponse(EngineMembers.replicaOf(to), outgoing, response);
-              replica.maintenance.followers.onResponse(to);
-              sender.onAppendResponse(to, response);
-              return response;
-            });
+        .thenApply(response -> {
+          replica.rejoin.onAppendResponse(EngineMembers.replicaOf(to), outgoing, response);
+          replica.maintenance.followers.onResponse(to);
+          sender.onAppendResponse(to, response);
+          return response;
+        });
   }
 
   @Override
   public void registerAppendHandler(
       Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
-    super.registerAppendHandler(
-        request ->
-            replica.rejoin.follow(
-                request,
-                () -> {
-                  replica.recordLeaderContact(
-                      request.term(), request.commitIndex() - PartitionLog.MAX_LAG);
-                  return appends.handle(request, handler);
-                }));
+    super.registerAppendHandler(request ->
+        replica.rejoin.follow(
+            request,
+            () -> {
+              replica.recordLeaderContact(
+                  request.term(), request.commitIndex() - PartitionLog.MAX_LAG);
+              return appends.handle(request, handler);
+            }));
   }
 
   // ---- snapshots
@@ -245,13 +241,12 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   public CompletableFuture<InstallResponse> install(MemberId to, InstallRequest request) {
     return sender
         .send(to)
-        .thenApply(
-            response -> {
-              if (response.status() == Status.ERROR) {
-                askForTerm(to, request);
-              }
-              return response;
-            });
+        .thenApply(response -> {
+          if (response.status() == Status.ERROR) {
+            askForTerm(to, request);
+          }
+          return response;
+        });
   }
 
   private void askForTerm(MemberId to, InstallRequest refused) {
@@ -277,16 +272,13 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   @Override
   public void registerInstallHandler(
       Function<InstallRequest, CompletableFuture<InstallResponse>> handler) {
-    super.registerInstallHandler(
-        request -> {
-          replica.recordLeaderContact(request.term(), request.snapshotIndex());
-          long previousTerm = installTerm.getAndAccumulate(request.term(), Math::max);
-          return request.term() > previousTerm
-              ? handler
-                  .apply(discardRequest(request))
-                  .thenCompose(dropped -> handler.apply(request))
-              : handler.apply(request);
-        });
+    super.registerInstallHandler(request -> {
+      replica.recordLeaderContact(request.term(), request.snapshotIndex());
+      long previousTerm = installTerm.getAndAccumulate(request.term(), Math::max);
+      return request.term() > previousTerm
+          ? handler.apply(discardRequest(request)).thenCompose(dropped -> handler.apply(request))
+          : handler.apply(request);
+    });
   }
 
   /**

@@ -327,14 +327,13 @@ public final class RaftReplica extends RaftContext {
 
   /** Returns whether the log has an entry with this index and term. */
   boolean hasEntry(long index, long term) {
-    return disk.watch(
-        () -> {
-          try (RaftLogReader reader = getLog().openReader(index)) {
-            return reader.getNextIndex() == index
-                && reader.hasNext()
-                && reader.next().entry().term() == term;
-          }
-        });
+    return disk.watch(() -> {
+      try (RaftLogReader reader = getLog().openReader(index)) {
+        return reader.getNextIndex() == index
+            && reader.hasNext()
+            && reader.next().entry().term() == term;
+      }
+    });
   }
 
   // ---- workarounds
@@ -498,12 +497,11 @@ public final class RaftReplica extends RaftContext {
    */
   void flushSoon() {
     getThreadContext()
-        .execute(
-            () -> {
-              if (!closed) {
-                flushNewEntries();
-              }
-            });
+        .execute(() -> {
+          if (!closed) {
+            flushNewEntries();
+          }
+        });
   }
 
   /**

@@ -230,11 +230,10 @@ public final class Recovery {
           replica.manager.restartAtFirstEntry();
           regainState();
         };
-    replica.onApplyThread(
-        () -> {
-          replica.service.forget();
-          replica.getThreadContext().execute(reapply);
-        });
+    replica.onApplyThread(() -> {
+      replica.service.forget();
+      replica.getThreadContext().execute(reapply);
+    });
   }
 
   /**

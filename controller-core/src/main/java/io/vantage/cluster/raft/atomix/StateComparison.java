@@ -176,20 +176,18 @@ public final class StateComparison {
     return Async.allOf(
             members.stream()
                 .filter(id -> !found.containsKey(id))
-                .map(
-                    id ->
-                        pollHash(id, index, new Backoff(MIN_BACKOFF, TIMEOUT))
-                            .thenAccept(hash -> found.put(id, hash)))
+                .map(id ->
+                    pollHash(id, index, new Backoff(MIN_BACKOFF, TIMEOUT))
+                        .thenAccept(hash -> found.put(id, hash)))
                 .toList())
-        .thenApply(
-            all -> {
-              found.values().removeIf(String::isEmpty);
-              StateHashes result = new StateHashes(index, found);
-              if (!result.areEqual()) {
-                handleMismatch(result, ownHash, members.size());
-              }
-              return result;
-            });
+        .thenApply(all -> {
+          found.values().removeIf(String::isEmpty);
+          StateHashes result = new StateHashes(index, found);
+          if (!result.areEqual()) {
+            handleMismatch(result, ownHash, members.size());
+          }
+          return result;
+        });
   }
 
   /**
@@ -199,11 +197,10 @@ public final class StateComparison {
   private CompletableFuture<String> pollHash(ReplicaId other, long index, Backoff backoff) {
     return Async.after(backoff.next())
         .thenCompose(later -> replica.call(other, HASH_AT_INDEX, index, RESPONSE_TIMEOUT))
-        .thenCompose(
-            hash ->
-                !hash.isEmpty() || backoff.failures() == MAX_POLLS
-                    ? CompletableFuture.completedFuture(hash)
-                    : pollHash(other, index, backoff))
+        .thenCompose(hash ->
+            !hash.isEmpty() || backoff.failures() == MAX_POLLS
+                ? CompletableFuture.completedFuture(hash)
+                : pollHash(other, index, backoff))
         .exceptionally(error -> "");
   }
 

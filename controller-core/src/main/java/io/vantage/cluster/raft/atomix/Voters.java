@@ -107,12 +107,11 @@ public final class Voters {
     peers.onChange(() -> replica.getThreadContext().execute(this::followMembership));
     replica
         .getThreadContext()
-        .execute(
-            () -> {
-              started = true;
-              followMembership();
-              replica.transition(RaftServer.Role.FOLLOWER);
-            });
+        .execute(() -> {
+          started = true;
+          followMembership();
+          replica.transition(RaftServer.Role.FOLLOWER);
+        });
   }
 
   private void followMembership() {
@@ -314,13 +313,12 @@ public final class Voters {
     if (next.equals(before)) {
       return;
     }
-    replica.disk.watch(
-        () -> {
-          if (before.version() == 0) {
-            replica.shared.foundingMark().delete();
-          }
-          file.write(next);
-        });
+    replica.disk.watch(() -> {
+      if (before.version() == 0) {
+        replica.shared.foundingMark().delete();
+      }
+      file.write(next);
+    });
     current = next;
     peers.update(replica.partition, next);
     engine.update(next.voters(), peers.membership().ids(), !next.agreed());

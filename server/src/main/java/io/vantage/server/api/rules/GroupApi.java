@@ -138,11 +138,8 @@ public interface GroupApi {
                 .or(() -> Optional.of("reads a frame again at the end of a detour"));
         case Segments.NAME ->
             Egress.portOf(new Action.ToGroup(group.id()))
-                .map(
-                    port ->
-                        "port "
-                            + PortNumbers.text(port)
-                            + ", if the frame's segment may leave there");
+                .map(port ->
+                    "port " + PortNumbers.text(port) + ", if the frame's segment may leave there");
         case Intent.OWNER -> Optional.of("the path of an intent, or its backup");
         case Balancer.NAME -> Optional.of("chooses a server of a service");
         default -> Optional.empty();

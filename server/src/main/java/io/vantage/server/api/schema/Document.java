@@ -148,13 +148,12 @@ public final class Document {
     operation
         .signature()
         .body
-        .ifPresent(
-            body -> {
-              ObjectNode request = described.putObject("requestBody");
-              request.put("required", body.absent().isEmpty());
-              Stream.of(route.consumes())
-                  .forEach(type -> content(request, type, body.shape().schema()));
-            });
+        .ifPresent(body -> {
+          ObjectNode request = described.putObject("requestBody");
+          request.put("required", body.absent().isEmpty());
+          Stream.of(route.consumes())
+              .forEach(type -> content(request, type, body.shape().schema()));
+        });
     ObjectNode responses = described.putObject("responses");
     for (int status : route.statuses()) {
       ObjectNode schema = responseSchema(operation);

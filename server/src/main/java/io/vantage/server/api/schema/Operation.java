@@ -209,16 +209,14 @@ public final class Operation {
         } else if (part.isAnnotationPresent(Body.class)) {
           Shapes.Field field = requestShapes.field("body", part.getParameterizedType(), part);
           body = Optional.of(field);
-          arguments.add(
-              (request, values, root) ->
-                  field.read(request.body(), InputPath.body(root.errors(), root.aliases())));
+          arguments.add((request, values, root) ->
+              field.read(request.body(), InputPath.body(root.errors(), root.aliases())));
         } else if (part.isAnnotationPresent(QueryParameters.class)) {
           addGroup(part.getType());
         } else {
           Shapes.Field field = parameter(part.getName(), part.getParameterizedType(), part);
-          arguments.add(
-              (request, values, root) ->
-                  field.read(values.path(field.name()), root.field(field.name())));
+          arguments.add((request, values, root) ->
+              field.read(values.path(field.name()), root.field(field.name())));
         }
       }
       groups.forEach(this::addGroup);

@@ -27,10 +27,8 @@ public enum Role {
     return Stream.of(VIEWER, OPERATOR, ADMINISTRATOR)
         .filter(role -> role.toString().equals(text))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "must be viewer, operator or administrator, got " + text));
+        .orElseThrow(() ->
+            new IllegalArgumentException("must be viewer, operator or administrator, got " + text));
   }
 
   @Override

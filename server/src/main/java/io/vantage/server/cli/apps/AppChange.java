@@ -72,10 +72,9 @@ final class AppChange extends ApiOptions {
         .map(AppOnReplica::lastFailure)
         .filter(not(known::contains))
         .flatMap(Optional::stream)
-        .map(
-            last ->
-                "%s runs, but has failed during %s: %s. See 'vantage app log %1$s'"
-                    .formatted(after.name(), last.during(), last.error()))
+        .map(last ->
+            "%s runs, but has failed during %s: %s. See 'vantage app log %1$s'"
+                .formatted(after.name(), last.during(), last.error()))
         .toList();
   }
 

@@ -188,15 +188,13 @@ public final class AppCommands {
       GroupApi groups = change.of(GroupApi.class);
       groups.listGroups(Optional.empty(), owned).stream()
           .filter(group -> group.status().state() != FlowState.PENDING_REMOVE)
-          .forEach(
-              group ->
-                  groups.removeGroup(group.dpid(), group.id(), Optional.empty(), Optional.of(app)));
+          .forEach(group ->
+              groups.removeGroup(group.dpid(), group.id(), Optional.empty(), Optional.of(app)));
       MeterApi meters = change.of(MeterApi.class);
       meters.listMeters(Optional.empty(), owned).stream()
           .filter(meter -> meter.status().state() != FlowState.PENDING_REMOVE)
-          .forEach(
-              meter ->
-                  meters.removeMeter(meter.dpid(), meter.id(), Optional.empty(), Optional.of(app)));
+          .forEach(meter ->
+              meters.removeMeter(meter.dpid(), meter.id(), Optional.empty(), Optional.of(app)));
       change.awaitConvergence();
     } else if (listed.filter(each -> !each.builtIn()).isPresent()) {
       change.awaitConvergence();

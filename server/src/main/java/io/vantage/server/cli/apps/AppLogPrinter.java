@@ -63,20 +63,18 @@ final class AppLogPrinter {
   /** Sorts the messages by time. A message that several replicas have logged appears once. */
   private static List<Line> merge(Map<String, List<AppLogMessage>> byReplica) {
     Map<List<?>, Line> lines = new LinkedHashMap<>();
-    byReplica.forEach(
-        (replica, entries) -> {
-          Multiset<String> occurrences = HashMultiset.create();
-          for (AppLogMessage entry : entries) {
-            List<?> key = List.of(entry.message(), occurrences.add(entry.message(), 1));
-            lines
-                .computeIfAbsent(
-                    key,
-                    first ->
-                        new Line(entry.when(), entry.level(), entry.message(), new ArrayList<>()))
-                .replicas
-                .add(replica);
-          }
-        });
+    byReplica.forEach((replica, entries) -> {
+      Multiset<String> occurrences = HashMultiset.create();
+      for (AppLogMessage entry : entries) {
+        List<?> key = List.of(entry.message(), occurrences.add(entry.message(), 1));
+        lines
+            .computeIfAbsent(
+                key,
+                first -> new Line(entry.when(), entry.level(), entry.message(), new ArrayList<>()))
+            .replicas
+            .add(replica);
+      }
+    });
     return lines.values().stream().sorted(Comparator.comparing(Line::time)).toList();
   }
 

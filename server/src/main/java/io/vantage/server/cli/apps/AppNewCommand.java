@@ -120,16 +120,16 @@ final class AppNewCommand extends LocalCommand {
     }
     return """
 
-             <repositories>
-               <!-- Comes with the installation of Vantage. -->
-               <repository>
-                 <id>vantage</id>
-                 <url>%s</url>
-                 <releases><checksumPolicy>ignore</checksumPolicy></releases>
-                 <snapshots><checksumPolicy>ignore</checksumPolicy></snapshots>
-               </repository>
-             </repositories>
-           """
+      <repositories>
+        <!-- Comes with the installation of Vantage. -->
+        <repository>
+          <id>vantage</id>
+          <url>%s</url>
+          <releases><checksumPolicy>ignore</checksumPolicy></releases>
+          <snapshots><checksumPolicy>ignore</checksumPolicy></snapshots>
+        </repository>
+      </repositories>
+    """
         .formatted(shipped.toUri().toASCIIString().replace("&", "&amp;"));
   }
 

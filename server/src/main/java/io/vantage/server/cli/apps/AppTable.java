@@ -29,37 +29,30 @@ final class AppTable {
     for (AppResponse app : apps) {
       Map<List<Object>, String> replicasByRow = new LinkedHashMap<>();
       Maps.filterKeys(app.replicas(), replica -> !silent.contains(replica))
-          .forEach(
-              (replica, status) ->
-                  replicasByRow.merge(cells(app, status), replica, (a, b) -> a + "," + b));
-      replicasByRow.forEach(
-          (cells, replicas) -> {
-            List<Object> row = new ArrayList<>(cells);
-            row.add(3, replicas);
-            table.row(row.toArray());
-          });
+          .forEach((replica, status) ->
+              replicasByRow.merge(cells(app, status), replica, (a, b) -> a + "," + b));
+      replicasByRow.forEach((cells, replicas) -> {
+        List<Object> row = new ArrayList<>(cells);
+        row.add(3, replicas);
+        table.row(row.toArray());
+      });
     }
     table.print(out);
     silent.forEach(replica -> out.printf("Replica %s does not answer.%n", replica));
     if (apps.stream().anyMatch(app -> !app.warnings().isEmpty())) {
       out.println();
-      apps.forEach(
-          app ->
-              app.warnings()
-                  .forEach(warning -> out.printf("warning: %s: %s%n", app.name(), warning)));
+      apps.forEach(app ->
+          app.warnings().forEach(warning -> out.printf("warning: %s: %s%n", app.name(), warning)));
     }
     apps.stream()
         .filter(app -> !app.refusal().isEmpty())
-        .forEach(
-            app ->
-                out.printf(
-                    "%nThe last upgrade of %s was refused, because %s%n",
-                    app.name(), app.refusal()));
-    apps.forEach(
-        app ->
-            app.replicas()
-                .forEach(
-                    (replica, status) -> printFailure(app.name() + " on " + replica, status, out)));
+        .forEach(app ->
+            out.printf(
+                "%nThe last upgrade of %s was refused, because %s%n", app.name(), app.refusal()));
+    apps.forEach(app ->
+        app.replicas()
+            .forEach(
+                (replica, status) -> printFailure(app.name() + " on " + replica, status, out)));
   }
 
   private static Set<String> silentReplicas(List<AppResponse> apps) {
@@ -92,17 +85,16 @@ final class AppTable {
   private static void printFailure(String subject, AppOnReplica status, PrintWriter out) {
     status
         .lastFailure()
-        .ifPresent(
-            last -> {
-              out.printf(
-                  "%n%s has failed %d times, last during %s at %s:%n  %s%n",
-                  subject, status.failures().orElse(0L), last.during(), last.when(), last.error());
-              if (!last.frame().isEmpty()) {
-                out.println("  at " + last.frame());
-              }
-              if (!last.log().isEmpty()) {
-                out.println("Stack trace in the log: " + last.log());
-              }
-            });
+        .ifPresent(last -> {
+          out.printf(
+              "%n%s has failed %d times, last during %s at %s:%n  %s%n",
+              subject, status.failures().orElse(0L), last.during(), last.when(), last.error());
+          if (!last.frame().isEmpty()) {
+            out.println("  at " + last.frame());
+          }
+          if (!last.log().isEmpty()) {
+            out.println("Stack trace in the log: " + last.log());
+          }
+        });
   }
 }

@@ -83,10 +83,8 @@ public final class IntentCommands {
     for (IntentPath path : intent.paths()) {
       out.println("path from " + path.from() + " to " + path.to() + hops(path.links()));
       path.backup()
-          .ifPresent(
-              links ->
-                  out.println(
-                      "  backup over other " + Columns.text(path.disjoint()) + hops(links)));
+          .ifPresent(links ->
+              out.println("  backup over other " + Columns.text(path.disjoint()) + hops(links)));
       path.unprotected().ifPresent(why -> out.println("  no backup: " + why));
     }
   }

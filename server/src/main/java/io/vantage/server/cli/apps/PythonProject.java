@@ -99,11 +99,10 @@ record PythonProject(Path folder, String script, SortedMap<String, byte[]> files
         .filter(candidates -> candidates.size() == 1)
         .map(Iterables::getOnlyElement)
         .findFirst()
-        .orElseThrow(
-            () ->
-                CliException.usage(
-                    "cannot tell which script in %s runs the app. Call it main.py, or name it before the folder, as in 'vantage app install %s %1$s'",
-                    folder, folder.resolve(Iterables.getFirst(running, "script.py"))));
+        .orElseThrow(() ->
+            CliException.usage(
+                "cannot tell which script in %s runs the app. Call it main.py, or name it before the folder, as in 'vantage app install %s %1$s'",
+                folder, folder.resolve(Iterables.getFirst(running, "script.py"))));
   }
 
   private static Stream<String> modules(SortedMap<String, byte[]> files) {
@@ -122,15 +121,13 @@ record PythonProject(Path folder, String script, SortedMap<String, byte[]> files
     return nameIn(script)
         .findFirst()
         .or(() -> inModules.stream().findAny().filter(any -> inModules.size() == 1))
-        .or(
-            () ->
-                Optional.of(script.replaceFirst("\\.py$", ""))
-                    .filter(any -> !USUAL_SCRIPTS.contains(script)))
-        .orElseThrow(
-            () ->
-                CliException.usage(
-                    "cannot tell the name of the app in %s. Write it as App(\"my-app\"), or add --name my-app",
-                    folder));
+        .or(() ->
+            Optional.of(script.replaceFirst("\\.py$", ""))
+                .filter(any -> !USUAL_SCRIPTS.contains(script)))
+        .orElseThrow(() ->
+            CliException.usage(
+                "cannot tell the name of the app in %s. Write it as App(\"my-app\"), or add --name my-app",
+                folder));
   }
 
   private Stream<String> nameIn(String module) {

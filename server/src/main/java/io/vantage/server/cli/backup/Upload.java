@@ -55,12 +55,11 @@ final class Upload extends ApiOptions {
         throw e;
       }
       e.errors()
-          .forEach(
-              error ->
-                  note(
-                      file
-                          + (error.field().equals("body") ? " " : ", " + error.field() + ": ")
-                          + error.rule()));
+          .forEach(error ->
+              note(
+                  file
+                      + (error.field().equals("body") ? " " : ", " + error.field() + ": ")
+                      + error.rule()));
       note("nothing was changed");
       return ExitCode.USAGE;
     }

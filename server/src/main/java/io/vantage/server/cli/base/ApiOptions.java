@@ -65,13 +65,12 @@ public class ApiOptions {
 
   /** All requests of a command go to the same replica, so that it reads what it has written. */
   private final Supplier<ApiClient> client =
-      Suppliers.memoize(
-          () ->
-              new ApiClient(
-                      url.map(given -> List.of(baseUrl(given)))
-                          .orElseGet(() -> readyFirst(localUrls())),
-                      TIMEOUT)
-                  .reportingOldAnswers(this::warnOfOldAnswer));
+      Suppliers.memoize(() ->
+          new ApiClient(
+                  url.map(given -> List.of(baseUrl(given)))
+                      .orElseGet(() -> readyFirst(localUrls())),
+                  TIMEOUT)
+              .reportingOldAnswers(this::warnOfOldAnswer));
 
   private final Supplier<Names> names =
       Suppliers.memoizeWithExpiration(() -> new Names(this::readNames), Duration.ofSeconds(2));

@@ -97,10 +97,8 @@ public final class CliException extends RuntimeException {
    */
   private static String text(List<FieldError> errors, UnaryOperator<String> naming) {
     return errors.stream()
-        .map(
-            each ->
-                (each.field().equals("body") ? "" : naming.apply(each.field()) + ": ")
-                    + each.rule())
+        .map(each ->
+            (each.field().equals("body") ? "" : naming.apply(each.field()) + ": ") + each.rule())
         .distinct()
         .collect(Collectors.joining(". "));
   }

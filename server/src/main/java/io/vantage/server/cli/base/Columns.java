@@ -27,9 +27,8 @@ public final class Columns<T> {
 
   public void print(Iterable<T> items, PrintWriter out) {
     Table table = new Table(columns.keySet().toArray(String[]::new));
-    items.forEach(
-        item ->
-            table.row(columns.values().stream().map(value -> text(value.apply(item))).toArray()));
+    items.forEach(item ->
+        table.row(columns.values().stream().map(value -> text(value.apply(item))).toArray()));
     table.print(out);
   }
 

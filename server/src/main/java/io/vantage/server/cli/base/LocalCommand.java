@@ -49,11 +49,8 @@ public abstract class LocalCommand implements Callable<Integer> {
   /** Returns the command line as the user typed it, quoted for a shell. */
   public static String commandLineText(CommandSpec command) {
     return command.commandLine().getParseResult().originalArgs().stream()
-        .map(
-            argument ->
-                argument.matches("[\\w./,=-]+")
-                    ? argument
-                    : "'" + argument.replace("'", "'\\''") + "'")
+        .map(argument ->
+            argument.matches("[\\w./,=-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'")
         .collect(Collectors.joining(" ", "vantage ", ""));
   }
 }

@@ -154,11 +154,10 @@ public final class ClusterCommands {
     LocalCluster cluster = directory.clusterToStart();
     LocalReplica replica = directory.replica(cluster, id);
     PrintWriter out = directory.out();
-    cluster.exclusively(
-        () -> {
-          replica.stop(Duration.ofSeconds(10));
-          return replica.start(ReplicaProcess.command(replica));
-        });
+    cluster.exclusively(() -> {
+      replica.stop(Duration.ofSeconds(10));
+      return replica.start(ReplicaProcess.command(replica));
+    });
     if (2 * cluster.running().size() > cluster.replicas().size()) {
       ClusterStartCommand.awaitReady(List.of(replica), timeoutSeconds, out);
     } else {

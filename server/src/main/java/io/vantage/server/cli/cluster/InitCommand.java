@@ -223,39 +223,38 @@ public final class InitCommand extends LocalCommand {
 
   private String configurationText(Replica member, List<Replica> members) {
     return """
-        # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/deploy/vantage.conf
-        # `replica` and the names of its files differ between replicas. All else must be the same on all of them.
-        # Put ca.crt, admin.token, and this replica's certificate and key next to this file.
-        vantage {
-          replica = %s
-          members = [
-        %s
-          ]
+    # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/deploy/vantage.conf
+    # `replica` and the names of its files differ between replicas. All else must be the same on all of them.
+    # Put ca.crt, admin.token, and this replica's certificate and key next to this file.
+    vantage {
+      replica = %s
+      members = [
+    %s
+      ]
 
-          # Used by this replica only. If it is lost, see docs/operations/deploy.md.
-          data-directory = %s
+      # Used by this replica only. If it is lost, see docs/operations/deploy.md.
+      data-directory = %s
 
-          # %s
-          openflow { bind = 0.0.0.0, port = %d, %s }
+      # %s
+      openflow { bind = 0.0.0.0, port = %d, %s }
 
-          # %s
-          http { bind = "%s", port = %d }
+      # %s
+      http { bind = "%s", port = %d }
 
-          apps = %s
+      apps = %s
 
-          # For one data centre. On a WAN: an election timeout of at least ten round-trip times.
-          cluster { election-timeout = 400ms, heartbeat = 100ms }
-        }
-        """
+      # For one data centre. On a WAN: an election timeout of at least ten round-trip times.
+      cluster { election-timeout = 400ms, heartbeat = 100ms }
+    }
+    """
         .formatted(
             member.id(),
             members.size(),
             member.id(),
             members.stream()
-                .map(
-                    m ->
-                        "    { id = %s, host = \"%s\", port = %d }"
-                            .formatted(m.id(), m.host(), m.port()))
+                .map(m ->
+                    "    { id = %s, host = \"%s\", port = %d }"
+                        .formatted(m.id(), m.host(), m.port()))
                 .collect(Collectors.joining("\n")),
             ConfigUtil.quoteString(data),
             insecureSwitches

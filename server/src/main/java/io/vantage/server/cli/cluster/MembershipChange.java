@@ -114,11 +114,10 @@ final class MembershipChange extends ApiOptions {
   private Optional<LocalCluster> localCluster() {
     ClusterResponse replica = replicas().getCluster();
     return LocalCluster.containing(Path.of(replica.data()))
-        .filter(
-            cluster ->
-                cluster.running().stream()
-                    .flatMap(each -> each.process().stream())
-                    .anyMatch(process -> process.pid() == replica.process()));
+        .filter(cluster ->
+            cluster.running().stream()
+                .flatMap(each -> each.process().stream())
+                .anyMatch(process -> process.pid() == replica.process()));
   }
 
   /** Starts the replica that is joining, or else the first one whose name is free. */
@@ -136,10 +135,9 @@ final class MembershipChange extends ApiOptions {
             .mapToObj(cluster::replica)
             .filter(each -> !taken.contains(new ReplicaId(each.id())))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    CliException.failed(
-                        "a local cluster can have at most %d replicas", LocalCluster.MAX_REPLICAS));
+            .orElseThrow(() ->
+                CliException.failed(
+                    "a local cluster can have at most %d replicas", LocalCluster.MAX_REPLICAS));
     if (replica.process().isEmpty()) {
       PortUserFinder.requireFree(replica);
       cluster.setUpJoining(replica.number()).start(ReplicaProcess.command(replica));

@@ -103,10 +103,8 @@ public final class EventsCommand extends LocalCommand {
   private EventType parseType(String name) {
     Map<String, EventType> known = Maps.uniqueIndex(List.of(EventType.values()), Types::jsonName);
     return Optional.ofNullable(known.get(name))
-        .orElseThrow(
-            () ->
-                api.wrongUsage(
-                    "--types: unknown type " + name + Spelling.hint(name, known.keySet())));
+        .orElseThrow(() ->
+            api.wrongUsage("--types: unknown type " + name + Spelling.hint(name, known.keySet())));
   }
 
   /** Prints events. Returns true when the command is done, and false if the replica has gone. */

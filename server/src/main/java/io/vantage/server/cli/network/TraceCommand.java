@@ -80,11 +80,10 @@ public final class TraceCommand extends LocalCommand {
       throw CliException.usage(
           "write the port with its protocol: vantage trace %s %s", from, to.replace(":", " tcp/"));
     }
-    orUsageError(
-        () -> {
-          TestTraffic.checkKind(traffic);
-          return List.of(HostName.parse(from), HostName.parse(to));
-        });
+    orUsageError(() -> {
+      TestTraffic.checkKind(traffic);
+      return List.of(HostName.parse(from), HostName.parse(to));
+    });
     TraceApi traces = api.of(TraceApi.class);
     TraceResponse trace =
         passive || down.isPresent()
@@ -96,11 +95,10 @@ public final class TraceCommand extends LocalCommand {
           .onSwitches()
           .reply()
           .filter(reply -> !reply.arrives())
-          .ifPresent(
-              lost -> {
-                out().printf("%nThe reply:%n");
-                print(lost);
-              });
+          .ifPresent(lost -> {
+            out().printf("%nThe reply:%n");
+            print(lost);
+          });
     }
     api.print(trace, trace.verdict().sentence());
     return trace.verdict().outcome() == TraceApi.Reach.WORKS ? ExitCode.OK : ExitCode.FAILED;
@@ -121,15 +119,14 @@ public final class TraceCommand extends LocalCommand {
     Table table = new Table("TABLE", "PRIORITY", "OWNER", "MATCH", "ACTIONS", "PURPOSE");
     trace
         .rules()
-        .forEach(
-            rule ->
-                table.row(
-                    api.tableLabel(rule.table()),
-                    rule.priority(),
-                    owner(rule),
-                    rule.match(),
-                    rule.actions(),
-                    rule.purpose()));
+        .forEach(rule ->
+            table.row(
+                api.tableLabel(rule.table()),
+                rule.priority(),
+                owner(rule),
+                rule.match(),
+                rule.actions(),
+                rule.purpose()));
     table.print(api.out());
     for (TracedOutput output : trace.outputs()) {
       out()
@@ -159,13 +156,12 @@ public final class TraceCommand extends LocalCommand {
       addRow(table, step.dpid() + "/" + step.port(), step.rule(), step.overruledBy());
       step.skipped().stream()
           .filter(rule -> rule.priority() > 0 || rule.refusal().isPresent())
-          .forEach(
-              rule ->
-                  addRow(
-                      table,
-                      rule.refusal().isPresent() ? "  refused:" : "  shadows:",
-                      rule,
-                      Optional.empty()));
+          .forEach(rule ->
+              addRow(
+                  table,
+                  rule.refusal().isPresent() ? "  refused:" : "  shadows:",
+                  rule,
+                  Optional.empty()));
     }
     if (!packet.steps().isEmpty()) {
       table.print(api.out());

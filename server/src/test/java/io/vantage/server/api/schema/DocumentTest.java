@@ -194,7 +194,8 @@ class DocumentTest {
             """
             x: unknown query parameter. Known: colour
             id: must be a whole number from 1 to 9, got 10
-            colour: must be one of dark-red, blue, got "bleu". Did you mean blue?""");
+            colour: must be one of dark-red, blue, got "bleu". Did you mean blue?\
+            """);
   }
 
   @Test
@@ -210,6 +211,7 @@ class DocumentTest {
             color: unknown field. Did you mean colour?
             colour: is missing: Its colour.
             number: must be a whole number from 1 to 9, got "1"
-            names[1]: must be a string, got a number""");
+            names[1]: must be a string, got a number\
+            """);
   }
 }

@@ -201,26 +201,26 @@ class BackupCommandsTest {
   /** What is replaced in the document, by what, and the error. */
   private static final String MISTAKES =
       """
-          format: 1         | format: 2        | line 1, format: must be 1
-          c: "no"           | cluster.secret: x | line 4, configuration.cluster.secret: is internal
-          acl:              | acll:            | line 6, apps.acll: unknown app. Did you mean acl?
-          deny dst          | denny dst        | line 10, apps.acl.settings.rules[0]
-          b: 00:00:00:00:00:0b | b: 10.0.0.1   | line 15, intents.web.b: must be a MAC address
-          intents:          | intent:          | line 11, intent: unknown section. Did you mean intents?
-          rate: 1000        | rate: 0          | line 19, switches.1.meters.3.rate: must be a whole number from 1
-          priority: 200     | priority: 70000  | line 24, switches.1.flows[1].priority: must be a whole number from 0 to 65535
-          priority: 200     | priority: 0200   | line 24: cannot be read as YAML: put 0200 in quotes
-          tcp_dst           | tcp_dts          | line 25, switches.1.flows[1].match: unknown field tcp_dts
-          actions: group:7  | owner: me        | line 24, switches.1.flows[1].actions: is missing
-          meter: 3          | priority: 3      | line 27: cannot be read as YAML: Duplicate field 'priority'
-          meter: 3          | owner: *me       | line 27: cannot be read as YAML: aliases
-          meter: 3          | meter: a: b      | line 27: cannot be read as YAML: mapping values are not allowed
-          meter: 3          | owner: acl       | line 27, switches.1.flows[1].owner: acl makes its own
-          meter: 3          | idleTimeoutSeconds: 1 | line 24, switches.1.flows[1]: a rule with a timeout
-          priority: 0,      | priority: 5,     | line 23, switches.1.flows[0]: has the same table, priority and match as one of app acl
-          in_port=1         | in_port=2        | line 32, switches.2.flows[1]: has the same table, priority and match as an earlier one
-          2:               | 9:              | line 29, switches.9: no switch 0000000000000009
-          """;
+      format: 1         | format: 2        | line 1, format: must be 1
+      c: "no"           | cluster.secret: x | line 4, configuration.cluster.secret: is internal
+      acl:              | acll:            | line 6, apps.acll: unknown app. Did you mean acl?
+      deny dst          | denny dst        | line 10, apps.acl.settings.rules[0]
+      b: 00:00:00:00:00:0b | b: 10.0.0.1   | line 15, intents.web.b: must be a MAC address
+      intents:          | intent:          | line 11, intent: unknown section. Did you mean intents?
+      rate: 1000        | rate: 0          | line 19, switches.1.meters.3.rate: must be a whole number from 1
+      priority: 200     | priority: 70000  | line 24, switches.1.flows[1].priority: must be a whole number from 0 to 65535
+      priority: 200     | priority: 0200   | line 24: cannot be read as YAML: put 0200 in quotes
+      tcp_dst           | tcp_dts          | line 25, switches.1.flows[1].match: unknown field tcp_dts
+      actions: group:7  | owner: me        | line 24, switches.1.flows[1].actions: is missing
+      meter: 3          | priority: 3      | line 27: cannot be read as YAML: Duplicate field 'priority'
+      meter: 3          | owner: *me       | line 27: cannot be read as YAML: aliases
+      meter: 3          | meter: a: b      | line 27: cannot be read as YAML: mapping values are not allowed
+      meter: 3          | owner: acl       | line 27, switches.1.flows[1].owner: acl makes its own
+      meter: 3          | idleTimeoutSeconds: 1 | line 24, switches.1.flows[1]: a rule with a timeout
+      priority: 0,      | priority: 5,     | line 23, switches.1.flows[0]: has the same table, priority and match as one of app acl
+      in_port=1         | in_port=2        | line 32, switches.2.flows[1]: has the same table, priority and match as an earlier one
+      2:               | 9:              | line 29, switches.9: no switch 0000000000000009
+      """;
 
   @Test
   void shouldNameFileLineAndRule() throws IOException {
@@ -313,11 +313,10 @@ class BackupCommandsTest {
           .filteredOn(key -> !key.app().equals("core"))
           .hasSize(10);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(other.get("/api/v1/apps/mine/settings"))
-                      .as("with a default from the jar")
-                      .hasToString("{\"priority\":7,\"mode\":\"gentle\"}"));
+          .untilAsserted(() ->
+              assertThat(other.get("/api/v1/apps/mine/settings"))
+                  .as("with a default from the jar")
+                  .hasToString("{\"priority\":7,\"mode\":\"gentle\"}"));
     }
   }
 
@@ -383,13 +382,12 @@ class BackupCommandsTest {
   void shouldHandleAHundredThousandRules() throws IOException {
     List<FlowRule> rules =
         IntStream.range(0, 100_000)
-            .mapToObj(
-                i ->
-                    FlowRule.on(i % 2 == 0 ? S1 : S2)
-                        .table(0)
-                        .match(Field.ETH_DST.is(new MacAddress(i)))
-                        .output(1)
-                        .build())
+            .mapToObj(i ->
+                FlowRule.on(i % 2 == 0 ? S1 : S2)
+                    .table(0)
+                    .match(Field.ETH_DST.is(new MacAddress(i)))
+                    .output(1)
+                    .build())
             .toList();
     NetworkCommands.addFlows(rules).forEach(api::submit);
     Path backup = directory.resolve("backup");

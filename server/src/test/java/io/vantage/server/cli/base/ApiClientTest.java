@@ -36,11 +36,8 @@ class ApiClientTest {
           new ApiClient(
               List.of("http://127.0.0.1:" + server.getLocalPort()), Duration.ofSeconds(9));
 
-      assertThatThrownBy(
-              () ->
-                  client
-                      .of(PartitionApi.class)
-                      .addPartition(new PartitionRequest(PartitionId.data(3))))
+      assertThatThrownBy(() ->
+              client.of(PartitionApi.class).addPartition(new PartitionRequest(PartitionId.data(3))))
           .isInstanceOf(ApiException.class);
     }
     assertThat(requests).hasValue(1);

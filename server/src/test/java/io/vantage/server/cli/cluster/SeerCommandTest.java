@@ -43,7 +43,8 @@ class SeerCommandTest {
     String defaults =
         """
         {'strategy':'vantage','term':1,'answeredBy':'r1','replicas':[],'partitions':[],'sites':[],'strategies':[],
-         'counters':{'newestFailure':''}}""";
+         'counters':{'newestFailure':''}}\
+        """;
     ObjectNode status = (ObjectNode) Json.MAPPER.readTree(defaults.replace('\'', '"'));
     status.setAll((ObjectNode) Json.MAPPER.readTree("{" + fields.replace('\'', '"') + "}"));
     SeerCommands.printDecisions(

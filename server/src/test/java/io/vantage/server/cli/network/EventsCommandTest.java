@@ -63,8 +63,9 @@ class EventsCommandTest {
   void shouldNameActionsLikeTheListOfRules(String more, String actions) throws Exception {
     String event =
         """
- {"type": "flow-changed", "partition": "p1", "change": "put", "flow": {%s"actions": [], "dpid": "1",
-  "match": {}, "text": "", "cookie": "0x0", "owner": "", "state": "ADDED", "reason": ""}}"""
+        {"type": "flow-changed", "partition": "p1", "change": "put", "flow": {%s"actions": [], "dpid": "1",
+         "match": {}, "text": "", "cookie": "0x0", "owner": "", "state": "ADDED", "reason": ""}}\
+        """
             .formatted(more);
 
     assertThat(EventText.line(event.getBytes(UTF_8))).contains(" any: " + actions + ",");
@@ -127,12 +128,11 @@ class EventsCommandTest {
             () -> events("--switch", "2", "--types", "flow-changed", "--count", "1"));
     int[] priority = {10_000}; // all start with 10, however long the command takes to connect
     await()
-        .until(
-            () -> {
-              FlowRule rule = FlowRule.on(TestApi.S2).table(0).priority(priority[0]++).build();
-              api.submit(new AddFlows(TestApi.S2, List.of(rule)));
-              return run.isDone();
-            });
+        .until(() -> {
+          FlowRule rule = FlowRule.on(TestApi.S2).table(0).priority(priority[0]++).build();
+          api.submit(new AddFlows(TestApi.S2, List.of(rule)));
+          return run.isDone();
+        });
 
     assertThat(resultOf(run).out()).contains("0000000000000002 table 0 priority 10");
   }

@@ -154,9 +154,8 @@ public final class ExperimentFile {
     }
     checkArgument(
         problems.isEmpty() || !experiments.isEmpty(), Iterables.getLast(problems.values(), ""));
-    problems.forEach(
-        (file, problem) ->
-            warnings.accept("warning: skipped " + Path.of(file).getFileName() + ": " + problem));
+    problems.forEach((file, problem) ->
+        warnings.accept("warning: skipped " + Path.of(file).getFileName() + ": " + problem));
     return experiments;
   }
 

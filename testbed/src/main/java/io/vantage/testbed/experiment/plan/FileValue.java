@@ -29,11 +29,10 @@ record FileValue(String key, ConfigValue value) {
     Map<String, FileValue> fields = Maps.transformEntries((ConfigObject) value, FileValue::new);
     fields
         .values()
-        .forEach(
-            field ->
-                field.check(
-                    known.contains(field.key),
-                    "is not a key here. Use one of " + String.join(", ", new TreeSet<>(known))));
+        .forEach(field ->
+            field.check(
+                known.contains(field.key),
+                "is not a key here. Use one of " + String.join(", ", new TreeSet<>(known))));
     return fields;
   }
 

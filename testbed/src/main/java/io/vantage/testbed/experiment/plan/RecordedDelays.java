@@ -63,11 +63,10 @@ public record RecordedDelays(
     delays
         .rttMillis
         .values()
-        .forEach(
-            series ->
-                series.put(
-                    BEFORE_START,
-                    Ordering.natural().sortedCopy(series.values()).get((series.size() - 1) / 2)));
+        .forEach(series ->
+            series.put(
+                BEFORE_START,
+                Ordering.natural().sortedCopy(series.values()).get((series.size() - 1) / 2)));
     return delays;
   }
 

@@ -112,10 +112,9 @@ public record Schedule(
     Sites sites = experiment.sites();
     Map<Long, Integer> withHosts = Maps.uniqueIndex(Ints.asList(sites.withHosts()), sites::dpid);
     List<TopologySpec.SwitchLink> links = new ArrayList<>(sites.redundantLinks());
-    links.removeIf(
-        link ->
-            !withHosts.containsKey(link.a().datapathId())
-                || !withHosts.containsKey(link.b().datapathId()));
+    links.removeIf(link ->
+        !withHosts.containsKey(link.a().datapathId())
+            || !withHosts.containsKey(link.b().datapathId()));
     checkArgument(
         !links.isEmpty(),
         "the workload repairs needs a link with a detour and with hosts at both ends, but %s has none",
@@ -139,11 +138,10 @@ public record Schedule(
     return Arrays.stream(sources)
         .boxed()
         .sorted(
-            Comparator.comparingDouble(
-                source ->
-                    experiment
-                        .sites()
-                        .delay(site, switches ? source : experiment.replicaSites()[source])))
+            Comparator.comparingDouble(source ->
+                experiment
+                    .sites()
+                    .delay(site, switches ? source : experiment.replicaSites()[source])))
         .limit(switches ? HOT_SOURCES : 1)
         .mapToInt(Integer::intValue)
         .toArray();

@@ -50,11 +50,10 @@ final class Charts {
             name -> {
               double[] sorted = result.sortedDelays(name);
               return IntStream.range(0, STEPS)
-                  .mapToObj(
-                      i ->
-                          new double[] {
-                            ExperimentResult.quantile(sorted, i / (double) STEPS), 100.0 * i / STEPS
-                          })
+                  .mapToObj(i ->
+                      new double[] {
+                        ExperimentResult.quantile(sorted, i / (double) STEPS), 100.0 * i / STEPS
+                      })
                   .toList();
             });
     Svg svg = panel(result.experiment().title());
@@ -139,19 +138,17 @@ final class Charts {
                 "%s against %s, %d replicas, %s"
                     .formatted(row.strategy(), row.reference(), row.replicas(), row.scenario()))
         .asMap()
-        .forEach(
-            (title, group) -> {
-              Svg svg = panel(title);
-              svg.plot(x, "diameter of the network in ms, one-way", y, "gain in %", Map.of());
-              group.forEach(
-                  row ->
-                      svg.dot(
-                          x.at(row.diameterMs()),
-                          y.at(row.gainPercent()),
-                          3,
-                          LineStyle.of(row.strategy()).colour()));
-              panels.add(svg);
-            });
+        .forEach((title, group) -> {
+          Svg svg = panel(title);
+          svg.plot(x, "diameter of the network in ms, one-way", y, "gain in %", Map.of());
+          group.forEach(row ->
+              svg.dot(
+                  x.at(row.diameterMs()),
+                  y.at(row.gainPercent()),
+                  3,
+                  LineStyle.of(row.strategy()).colour()));
+          panels.add(svg);
+        });
     return Svg.grid(
         "The reduction of the mean response time in each network",
         Math.min(2, panels.size()),

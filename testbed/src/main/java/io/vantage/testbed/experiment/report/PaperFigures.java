@@ -302,17 +302,15 @@ public final class PaperFigures {
     Consumer<SeerStatus> recorder =
         status ->
             status.observations().stream()
-                .filter(
-                    each ->
-                        each.replica().equals(ids.get(0))
-                            && each.replicaRtts().size() == 2
-                            && !each.commandRates().isEmpty())
-                .forEach(
-                    each ->
-                        points.add(
-                            new double[] {
-                              each.replicaRtts().get(ids.get(1)), each.replicaRtts().get(ids.get(2))
-                            }));
+                .filter(each ->
+                    each.replica().equals(ids.get(0))
+                        && each.replicaRtts().size() == 2
+                        && !each.commandRates().isEmpty())
+                .forEach(each ->
+                    points.add(
+                        new double[] {
+                          each.replicaRtts().get(ids.get(1)), each.replicaRtts().get(ids.get(2))
+                        }));
     var unused =
         Async.thread("figure-4")
             .scheduleAtFixedRate(
@@ -331,14 +329,12 @@ public final class PaperFigures {
         "Figure 5: the distribution of the commit delay",
         SCENARIOS.size(),
         results.stream()
-            .map(
-                result ->
-                    Charts.distribution(
-                        result,
-                        Stream.concat(
-                                Stream.of(Experiment.NATIVE),
-                                result.experiment().strategies().stream())
-                            .toList()))
+            .map(result ->
+                Charts.distribution(
+                    result,
+                    Stream.concat(
+                            Stream.of(Experiment.NATIVE), result.experiment().strategies().stream())
+                        .toList()))
             .toList());
   }
 
@@ -349,12 +345,11 @@ public final class PaperFigures {
     List<Supplier<Svg>> panels =
         Stream.of(sizes.get(0), Iterables.getLast(sizes))
             .distinct()
-            .map(
-                replicas ->
-                    bars(
-                        "internet2, " + replicas + " replicas",
-                        "leaders",
-                        Maps.toMap(PREDICTORS, predictor -> leaderCounts(replicas, predictor))))
+            .map(replicas ->
+                bars(
+                    "internet2, " + replicas + " replicas",
+                    "leaders",
+                    Maps.toMap(PREDICTORS, predictor -> leaderCounts(replicas, predictor))))
             .toList();
     return () ->
         Svg.grid(
@@ -402,32 +397,29 @@ public final class PaperFigures {
     CompletableFuture<List<ExperimentResult>> results =
         RunQueue.all(
             IntStream.range(0, PREDICTORS.size())
-                .mapToObj(
-                    i ->
-                        queue.add(
-                            experiment(
-                                topology,
-                                replicas,
-                                "delay",
-                                injections / 2,
-                                Map.of(
-                                    "seeds",
-                                    1,
-                                    "seed",
-                                    seed + i,
-                                    "imbalanced",
-                                    i % 2 == 1,
-                                    "strategies",
-                                    VARIANTS.values().stream()
-                                        .map(PREDICTORS.get(i)::concat)
-                                        .toList()))))
+                .mapToObj(i ->
+                    queue.add(
+                        experiment(
+                            topology,
+                            replicas,
+                            "delay",
+                            injections / 2,
+                            Map.of(
+                                "seeds",
+                                1,
+                                "seed",
+                                seed + i,
+                                "imbalanced",
+                                i % 2 == 1,
+                                "strategies",
+                                VARIANTS.values().stream()
+                                    .map(PREDICTORS.get(i)::concat)
+                                    .toList()))))
                 .toList());
     Map<String, CompletableFuture<Bar>> bars = new LinkedHashMap<>();
     bars.put("NAT", results.thenApply(all -> pooled(all, i -> Experiment.NATIVE)));
-    VARIANTS.forEach(
-        (label, suffix) ->
-            bars.put(
-                label, results.thenApply(all -> pooled(all, i -> PREDICTORS.get(i) + suffix))));
+    VARIANTS.forEach((label, suffix) ->
+        bars.put(label, results.thenApply(all -> pooled(all, i -> PREDICTORS.get(i) + suffix))));
     return bars;
   }
 

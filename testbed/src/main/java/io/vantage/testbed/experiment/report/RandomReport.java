@@ -44,7 +44,8 @@ public final class RandomReport {
   mean over 2 %% longer than nearest's:             %s
   99th percentile over 20 %% longer than nearest's: %s
   moves in one run:                                %.1f
-The shares are geometric means over the experiments.""",
+The shares are geometric means over the experiments.\
+""",
         strategy,
         rows.get(strategy).size(),
         100 * StatUtils.geometricMean(ratios(Experiment.NEAREST, Row::meanMs)),

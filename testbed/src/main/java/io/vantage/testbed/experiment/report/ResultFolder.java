@@ -246,17 +246,15 @@ public final class ResultFolder {
                 table
                     .get(0)
                     .propertyStream()
-                    .map(
-                        column ->
-                            CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_UNDERSCORE, column.getKey()))
+                    .map(column ->
+                        CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_UNDERSCORE, column.getKey()))
                     .toArray()));
-    table.forEach(
-        row ->
-            text.append(
-                DataTable.row(
-                    row.valueStream()
-                        .map(value -> value.isArray() ? value.toString() : value.asText(""))
-                        .toArray())));
+    table.forEach(row ->
+        text.append(
+            DataTable.row(
+                row.valueStream()
+                    .map(value -> value.isArray() ? value.toString() : value.asText(""))
+                    .toArray())));
     return text.toString();
   }
 }

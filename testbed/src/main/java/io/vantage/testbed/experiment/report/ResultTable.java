@@ -16,7 +16,8 @@ public final class ResultTable {
       ±      95 % confidence interval of the difference from the row with *
       gain   reduction of the mean response time, compared with the row with *
       share  the gain as a share of the oracle's, if there is something to gain
-      moves  changes of leaders in an average run, after the warm-up""";
+      moves  changes of leaders in an average run, after the warm-up\
+      """;
 
   private static final String ROW = "  %-18s %9s %7s %8s %8s %7s %6s %6s";
 

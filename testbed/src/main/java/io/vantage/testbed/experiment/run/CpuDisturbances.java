@@ -137,13 +137,10 @@ final class CpuDisturbances implements AutoCloseable {
   }
 
   private void assignCores() {
-    replicas.forEach(
-        (replica, process) ->
-            pin(
-                process,
-                competitors.containsKey(replica)
-                    ? List.of(competitors.get(replica).core)
-                    : freeCores));
+    replicas.forEach((replica, process) ->
+        pin(
+            process,
+            competitors.containsKey(replica) ? List.of(competitors.get(replica).core) : freeCores));
     List<Integer> shared =
         competitors.values().stream().filter(Competitor::hasNetwork).map(Competitor::core).toList();
     pin(ProcessHandle.current(), shared.isEmpty() ? freeCores : shared);

@@ -49,11 +49,8 @@ final class Disturbances {
         Set<Integer> isolated = inForce(Injection.Kind.ISOLATION).keySet();
         IntStream.range(0, experiment.replicas())
             .filter(other -> other != target)
-            .forEach(
-                other ->
-                    testbed
-                        .wan()
-                        .cut(target, other, injection.disturbs() || isolated.contains(other)));
+            .forEach(other ->
+                testbed.wan().cut(target, other, injection.disturbs() || isolated.contains(other)));
       }
       case HOT_SPOT -> {} // The schedule's requests reflect it already.
       case REPLICA_FAILURE -> testbed.setRunning(target, !injection.disturbs());

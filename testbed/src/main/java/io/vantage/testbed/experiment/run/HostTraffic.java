@@ -97,17 +97,16 @@ final class HostTraffic {
   static TopologySpec topology(Sites sites) {
     List<TopologySpec.HostNode> hosts = new ArrayList<>();
     senderPorts(sites)
-        .forEach(
-            (site, port) -> {
-              for (int each : List.of(port, port + 1)) {
-                hosts.add(
-                    new TopologySpec.HostNode(
-                        "h" + (hosts.size() + 1),
-                        hosts.size() + 1,
-                        hosts.size() + 1,
-                        new TopologySpec.End(sites.dpid(site), each)));
-              }
-            });
+        .forEach((site, port) -> {
+          for (int each : List.of(port, port + 1)) {
+            hosts.add(
+                new TopologySpec.HostNode(
+                    "h" + (hosts.size() + 1),
+                    hosts.size() + 1,
+                    hosts.size() + 1,
+                    new TopologySpec.End(sites.dpid(site), each)));
+          }
+        });
     return new TopologySpec(
         sites.name(), sites.topology().switches(), sites.topology().links(), hosts, List.of());
   }
@@ -119,29 +118,24 @@ final class HostTraffic {
    * @param all whether all receivers send, or only the first of each switch
    */
   void announce(Testbed testbed, boolean all) {
-    senderPorts.forEach(
-        (site, port) -> {
-          for (int number = 0; number < (all && kind.startsFlows() ? RECEIVERS : 1); number++) {
-            byte[] frame =
-                frame(
-                    new HostPair(
-                        address(RECEIVER_PREFIX, site, number),
-                        address(RECEIVER_PREFIX, site, 0),
-                        0),
-                    NO_REQUEST);
-            testbed.atSwitch(
-                sites.dpid(site), datapath -> datapath.receive(port + 1, Frame.of(frame)));
-          }
-          if (all && kind == RequestLoad.Kind.REPAIRS) {
-            // The packets of an unknown sender would go to the controller.
-            byte[] frame =
-                frame(
-                    new HostPair(
-                        address(SENDER_PREFIX, site, 0), address(RECEIVER_PREFIX, site, 0), 0),
-                    NO_REQUEST);
-            testbed.atSwitch(sites.dpid(site), datapath -> datapath.receive(port, Frame.of(frame)));
-          }
-        });
+    senderPorts.forEach((site, port) -> {
+      for (int number = 0; number < (all && kind.startsFlows() ? RECEIVERS : 1); number++) {
+        byte[] frame =
+            frame(
+                new HostPair(
+                    address(RECEIVER_PREFIX, site, number), address(RECEIVER_PREFIX, site, 0), 0),
+                NO_REQUEST);
+        testbed.atSwitch(sites.dpid(site), datapath -> datapath.receive(port + 1, Frame.of(frame)));
+      }
+      if (all && kind == RequestLoad.Kind.REPAIRS) {
+        // The packets of an unknown sender would go to the controller.
+        byte[] frame =
+            frame(
+                new HostPair(address(SENDER_PREFIX, site, 0), address(RECEIVER_PREFIX, site, 0), 0),
+                NO_REQUEST);
+        testbed.atSwitch(sites.dpid(site), datapath -> datapath.receive(port, Frame.of(frame)));
+      }
+    });
   }
 
   void send(Testbed testbed, int request) {

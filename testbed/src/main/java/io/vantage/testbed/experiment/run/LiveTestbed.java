@@ -95,9 +95,8 @@ public final class LiveTestbed implements Testbed {
     experiment = schedule.experiment();
     boolean needsLimits =
         schedule.injections().stream()
-            .anyMatch(
-                each ->
-                    each.kind() == Injection.Kind.CPU || each.kind() == Injection.Kind.CPU_LIMIT);
+            .anyMatch(each ->
+                each.kind() == Injection.Kind.CPU || each.kind() == Injection.Kind.CPU_LIMIT);
     cpu = needsLimits ? Optional.of(new CpuDisturbances(experiment.replicas())) : Optional.empty();
     cpu.ifPresent(disturbances -> closer.register(disturbances::close));
     Scratch files = Scratch.onDisk("vantage-experiment");

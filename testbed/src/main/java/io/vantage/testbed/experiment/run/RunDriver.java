@@ -127,15 +127,14 @@ final class RunDriver {
   /** Runs with a strategy outside the replicas. Its first exception ends the run. */
   Run run(List<Integer> firstLeaders, Function<RoundResponse, MovesRequest> strategy)
       throws InterruptedException {
-    testbed.decideWith(
-        round -> {
-          try {
-            return failure.get() == null ? strategy.apply(round) : NO_MOVES;
-          } catch (RuntimeException e) {
-            failure.compareAndSet(null, e);
-            return NO_MOVES;
-          }
-        });
+    testbed.decideWith(round -> {
+      try {
+        return failure.get() == null ? strategy.apply(round) : NO_MOVES;
+      } catch (RuntimeException e) {
+        failure.compareAndSet(null, e);
+        return NO_MOVES;
+      }
+    });
     return play(firstLeaders, RemoteStrategy.NAME);
   }
 
@@ -184,9 +183,8 @@ final class RunDriver {
         pause();
         testbed
             .leaders()
-            .forEach(
-                (partition, leader) ->
-                    recordLeader(Math.min(now(), experiment.seconds()), partition, leader));
+            .forEach((partition, leader) ->
+                recordLeader(Math.min(now(), experiment.seconds()), partition, leader));
       }
       while (delaysMillis.size() < schedule.requests().size()
           && now() < experiment.seconds() + DRAIN_SECONDS) {
@@ -213,12 +211,11 @@ final class RunDriver {
     // alike.
     experiment
         .nearestPartitions()
-        .forEach(
-            (dpid, partition) -> {
-              if (!partition.equals(measured.get(dpid))) {
-                testbed.assign(dpid, partition);
-              }
-            });
+        .forEach((dpid, partition) -> {
+          if (!partition.equals(measured.get(dpid))) {
+            testbed.assign(dpid, partition);
+          }
+        });
     for (int site : experiment.sites().withHosts()) {
       testbed.atSwitch(
           experiment.sites().dpid(site), datapath -> datapath.observe(traffic.observerAt(site)));

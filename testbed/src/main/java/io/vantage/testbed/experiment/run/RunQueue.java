@@ -84,14 +84,12 @@ public final class RunQueue implements AutoCloseable {
     Runner lookUp =
         (schedule, leaders, strategy) ->
             sources.stream()
-                .flatMap(
-                    folder ->
-                        new RunStore(folder, isLive).find(schedule, leaders, strategy).stream())
+                .flatMap(folder ->
+                    new RunStore(folder, isLive).find(schedule, leaders, strategy).stream())
                 .findFirst()
-                .orElseThrow(
-                    () ->
-                        new IllegalStateException(
-                            "no folder has this run with these settings and this build. Repeat the command without --merge to run what is missing"));
+                .orElseThrow(() ->
+                    new IllegalStateException(
+                        "no folder has this run with these settings and this build. Repeat the command without --merge to run what is missing"));
     return new RunQueue(
         lookUp, 1, Optional.of(new RunStore(results, isLive)), Optional.empty(), progress);
   }

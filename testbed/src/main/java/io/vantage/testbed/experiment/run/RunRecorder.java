@@ -52,20 +52,18 @@ final class RunRecorder {
     for (ExplanationResponse each : status.partitions()) {
       PartitionId partition = each.summary().id();
       each.candidates()
-          .forEach(
-              candidate ->
-                  predictions.append(
-                      DataTable.row(
-                          seconds,
-                          partition,
-                          candidate.replica(),
-                          each.summary().leader().equals(Optional.of(candidate.replica())),
-                          candidate.scoreMs())));
+          .forEach(candidate ->
+              predictions.append(
+                  DataTable.row(
+                      seconds,
+                      partition,
+                      candidate.replica(),
+                      each.summary().leader().equals(Optional.of(candidate.replica())),
+                      candidate.scoreMs())));
       each.moves()
-          .forEach(
-              move ->
-                  decisionsFor(partition.name(), move.decision().to().orElseThrow().name())
-                      .put(seconds - move.msAgo().orElseThrow() / 1e3, move));
+          .forEach(move ->
+              decisionsFor(partition.name(), move.decision().to().orElseThrow().name())
+                  .put(seconds - move.msAgo().orElseThrow() / 1e3, move));
     }
   }
 
@@ -91,37 +89,34 @@ final class RunRecorder {
             replica.commandsPerSecond(),
             "commits_per_s",
             replica.commitsPerSecond())
-        .forEach(
-            (metric, values) ->
-                values.forEach(
-                    (target, value) ->
-                        measurements.append(
-                            DataTable.row(
-                                seconds,
-                                replica.id(),
-                                metric,
-                                switchNames.getOrDefault(target, target),
-                                value))));
+        .forEach((metric, values) ->
+            values.forEach((target, value) ->
+                measurements.append(
+                    DataTable.row(
+                        seconds,
+                        replica.id(),
+                        metric,
+                        switchNames.getOrDefault(target, target),
+                        value))));
   }
 
   /** Records the switches whose partition has changed since the last call. */
   synchronized void assignments(double seconds, Map<Long, Integer> current) {
-    current.forEach(
-        (dpid, partition) -> {
-          Integer before = assignments.put(dpid, partition);
-          if (before != null && !before.equals(partition)) {
-            moves.put(
+    current.forEach((dpid, partition) -> {
+      Integer before = assignments.put(dpid, partition);
+      if (before != null && !before.equals(partition)) {
+        moves.put(
+            seconds,
+            DataTable.row(
                 seconds,
-                DataTable.row(
-                    seconds,
-                    "switch",
-                    switchNames.get(new DatapathId(dpid).toString()),
-                    "p" + (before + 1),
-                    "p" + (partition + 1),
-                    "",
-                    ""));
-          }
-        });
+                "switch",
+                switchNames.get(new DatapathId(dpid).toString()),
+                "p" + (before + 1),
+                "p" + (partition + 1),
+                "",
+                ""));
+      }
+    });
   }
 
   /** Adds the changes of leaders, and returns all rows. Call it once, at the end. */

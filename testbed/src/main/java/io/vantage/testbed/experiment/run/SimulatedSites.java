@@ -88,12 +88,11 @@ final class SimulatedSites {
 
   private void applyCuts() {
     cluster.network().heal();
-    forEachPath(
-        (from, to) -> {
-          if (wan.conditions(from, to).cut()) {
-            cluster.network().cut(id(from), id(to));
-          }
-        });
+    forEachPath((from, to) -> {
+      if (wan.conditions(from, to).cut()) {
+        cluster.network().cut(id(from), id(to));
+      }
+    });
   }
 
   private void forEachPath(BiConsumer<Integer, Integer> action) {
@@ -150,17 +149,12 @@ final class SimulatedSites {
             .controller()
             .network()
             .view()
-            .subscribe(
-                (partition, index, event) -> {
-                  if (!partition.isSystem()
-                      && replica
-                          .cluster()
-                          .partition(partition)
-                          .leadership()
-                          .isLedBy(replica.id())) {
-                    simulation.here().spend(experiment.load().cost());
-                  }
-                });
+            .subscribe((partition, index, event) -> {
+              if (!partition.isSystem()
+                  && replica.cluster().partition(partition).leadership().isLedBy(replica.id())) {
+                simulation.here().spend(experiment.load().cost());
+              }
+            });
   }
 
   private void connectAllSwitches(int replica) {
@@ -173,21 +167,17 @@ final class SimulatedSites {
         new SimulatedConnection.Delays(delayNanos(number, endpoint), delayNanos(endpoint, number));
     cluster
         .replica(id(number))
-        .filter(
-            replica ->
-                replica.isStarted()
-                    && experiment.load().usesSwitches()
-                    && !failedSites.contains(site))
-        .ifPresent(
-            replica ->
-                switches.connect(
-                    experiment.sites().dpid(site),
-                    replica,
-                    delays,
-                    packet ->
-                        HostTraffic.isRequest(packet.data())
-                            ? experiment.load().cost()
-                            : Duration.ZERO));
+        .filter(replica ->
+            replica.isStarted() && experiment.load().usesSwitches() && !failedSites.contains(site))
+        .ifPresent(replica ->
+            switches.connect(
+                experiment.sites().dpid(site),
+                replica,
+                delays,
+                packet ->
+                    HostTraffic.isRequest(packet.data())
+                        ? experiment.load().cost()
+                        : Duration.ZERO));
   }
 
   void await(BooleanSupplier condition, String message) {

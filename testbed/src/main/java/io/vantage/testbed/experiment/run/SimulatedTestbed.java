@@ -121,14 +121,13 @@ public final class SimulatedTestbed implements Testbed {
       throws Exception {
     Path directory = Files.createTempDirectory(scratch, "run-");
     try (Simulation simulation = new Simulation(schedule.seed())) {
-      return simulation.run(
-          () -> {
-            SimulatedTestbed testbed =
-                new SimulatedTestbed(schedule.experiment(), simulation, directory, taskNanos);
-            testbed.sites.start();
-            schedule.experiment().load().configuration().forEach(testbed::configure);
-            return code.apply(testbed);
-          });
+      return simulation.run(() -> {
+        SimulatedTestbed testbed =
+            new SimulatedTestbed(schedule.experiment(), simulation, directory, taskNanos);
+        testbed.sites.start();
+        schedule.experiment().load().configuration().forEach(testbed::configure);
+        return code.apply(testbed);
+      });
     } finally {
       Scratch.delete(directory);
     }
@@ -165,14 +164,11 @@ public final class SimulatedTestbed implements Testbed {
   }
 
   private void answerRounds(RemoteStrategy remote) {
-    remote.listen(
-        round -> {
-          simulation.pauseFor(
-              () ->
-                  SeerMapper.submit(
-                      remoteStrategy.apply(SeerMapper.round(round, round.timeMillis() - 1)),
-                      remote));
-        });
+    remote.listen(round -> {
+      simulation.pauseFor(() ->
+          SeerMapper.submit(
+              remoteStrategy.apply(SeerMapper.round(round, round.timeMillis() - 1)), remote));
+    });
   }
 
   @Override
@@ -185,16 +181,13 @@ public final class SimulatedTestbed implements Testbed {
     cluster
         .leader(PartitionId.SYSTEM)
         .flatMap(cluster::replica)
-        .ifPresent(
-            elector ->
-                elector
-                    .controller()
-                    .seer()
-                    .status()
-                    .thenAccept(
-                        status ->
-                            receiver.accept(
-                                SeerMapper.status(status, Optional.empty(), List.of()))));
+        .ifPresent(elector ->
+            elector
+                .controller()
+                .seer()
+                .status()
+                .thenAccept(status ->
+                    receiver.accept(SeerMapper.status(status, Optional.empty(), List.of()))));
   }
 
   // ---- the testbed
@@ -229,11 +222,10 @@ public final class SimulatedTestbed implements Testbed {
     cluster
         .replica(sites.id(number))
         .filter(SimulatedReplica::isStarted)
-        .ifPresent(
-            replica ->
-                replica.call(
-                    caller % SimulatedReplica.CALLERS,
-                    api -> api.network().submit(command).thenAccept(done::complete)));
+        .ifPresent(replica ->
+            replica.call(
+                caller % SimulatedReplica.CALLERS,
+                api -> api.network().submit(command).thenAccept(done::complete)));
     return done;
   }
 
@@ -243,14 +235,12 @@ public final class SimulatedTestbed implements Testbed {
     cluster.running().stream()
         .filter(SimulatedReplica::isStarted)
         .findFirst()
-        .ifPresent(
-            replica -> {
-              NetworkView view = replica.controller().network().view();
-              view.assignments()
-                  .forEach(
-                      (dpid, partition) ->
-                          partitions.put(dpid.value(), view.dataPartitions().indexOf(partition)));
-            });
+        .ifPresent(replica -> {
+          NetworkView view = replica.controller().network().view();
+          view.assignments()
+              .forEach((dpid, partition) ->
+                  partitions.put(dpid.value(), view.dataPartitions().indexOf(partition)));
+        });
     return partitions;
   }
 
@@ -269,11 +259,10 @@ public final class SimulatedTestbed implements Testbed {
   public Map<Integer, Integer> leaders() {
     Map<Integer, Integer> leaders = new TreeMap<>();
     IntStream.range(0, experiment.partitions())
-        .forEach(
-            partition ->
-                cluster
-                    .leader(PartitionId.data(partition + 1))
-                    .ifPresent(leader -> leaders.put(partition, cluster.ids().indexOf(leader))));
+        .forEach(partition ->
+            cluster
+                .leader(PartitionId.data(partition + 1))
+                .ifPresent(leader -> leaders.put(partition, cluster.ids().indexOf(leader))));
     return leaders;
   }
 
@@ -286,14 +275,13 @@ public final class SimulatedTestbed implements Testbed {
           leader
               .filter(current -> !current.equals(sites.id(replica)))
               .flatMap(cluster::replica)
-              .ifPresent(
-                  from ->
-                      from.call(
-                          0,
-                          api ->
-                              api.cluster()
-                                  .partition(id)
-                                  .transfer(sites.id(replica), TRANSFER_TIMEOUT)));
+              .ifPresent(from ->
+                  from.call(
+                      0,
+                      api ->
+                          api.cluster()
+                              .partition(id)
+                              .transfer(sites.id(replica), TRANSFER_TIMEOUT)));
           return leader.equals(Optional.of(sites.id(replica)));
         },
         sites.id(replica) + " does not lead " + id);

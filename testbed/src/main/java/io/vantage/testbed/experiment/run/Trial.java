@@ -65,11 +65,9 @@ public record Trial(Schedule schedule, List<Run> fixed, Map<String, Run> strateg
   public Map<String, Run> runs() {
     Map<String, Run> runs = new LinkedHashMap<>();
     boolean hasNearest = schedule.experiment().hasNearest();
-    fixed.forEach(
-        run ->
-            runs.put(
-                runs.isEmpty() && hasNearest ? Experiment.NEAREST : "fixed-" + (runs.size() + 1),
-                run));
+    fixed.forEach(run ->
+        runs.put(
+            runs.isEmpty() && hasNearest ? Experiment.NEAREST : "fixed-" + (runs.size() + 1), run));
     runs.putAll(strategies);
     return runs;
   }
@@ -110,9 +108,8 @@ public record Trial(Schedule schedule, List<Run> fixed, Map<String, Run> strateg
         Run best =
             Collections.min(
                 fixed,
-                Comparator.comparingDouble(
-                    run ->
-                        judges.stream().mapToDouble(request -> run.delaysMillis()[request]).sum()));
+                Comparator.comparingDouble(run ->
+                    judges.stream().mapToDouble(request -> run.delaysMillis()[request]).sum()));
         for (int request : everySecond(group, half)) {
           delays[request - first] = best.delaysMillis()[request];
           unanswered += best.unanswered().contains(request) ? 1 : 0;

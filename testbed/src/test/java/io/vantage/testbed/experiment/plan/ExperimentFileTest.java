@@ -79,26 +79,26 @@ class ExperimentFileTest {
       quoteCharacter = '`',
       textBlock =
           """
-      replica = 3 | replica is not a key here
-      replicas = many | whole number from 2 to 25, not 'many'
-      duration = 30 | a time with a unit
-      scenario = storm | must be one of delay, cpu
-      strategies = [vantage, best] | not 'best'
-      topology = mars | topology 'mars'
-      at = [Chicago, Paris] | 'Paris': no site of that name
-      leaders = [r1] | one replica for each of the 3 partitions
-      rate = 5000 | use the workload packet-ins
-      rate = 400, scenario = hot-spot | at most 147 in this experiment
-      events = [{ at = 1s, replica = r1, cpu = 0.8 }] | must be a percentage
-      events = [{ at = 99s, fail = r1 }] | at must be from 0 s to 30 s
-      events = [{ at = 1s, replica = r4, cpu = 50% }] | must be one of r1, r2, r3, not 'r4'
-      events = [{ at = 1s, delay = 5ms }] | need 'replica'
-      events = [{ at = 1s, restore = r1 }] | has not failed
-      events = [{ at = 1s, fail = [Miami, Seattle] }] | no link between Miami and Seattle
-      events = [{ at = 1s, fail = [Miami, Jacksonville] }] | not connected
-      settings = { seer.min-gain = soon } | min-gain
-      seeds = ] | wrong token
-      """)
+          replica = 3 | replica is not a key here
+          replicas = many | whole number from 2 to 25, not 'many'
+          duration = 30 | a time with a unit
+          scenario = storm | must be one of delay, cpu
+          strategies = [vantage, best] | not 'best'
+          topology = mars | topology 'mars'
+          at = [Chicago, Paris] | 'Paris': no site of that name
+          leaders = [r1] | one replica for each of the 3 partitions
+          rate = 5000 | use the workload packet-ins
+          rate = 400, scenario = hot-spot | at most 147 in this experiment
+          events = [{ at = 1s, replica = r1, cpu = 0.8 }] | must be a percentage
+          events = [{ at = 99s, fail = r1 }] | at must be from 0 s to 30 s
+          events = [{ at = 1s, replica = r4, cpu = 50% }] | must be one of r1, r2, r3, not 'r4'
+          events = [{ at = 1s, delay = 5ms }] | need 'replica'
+          events = [{ at = 1s, restore = r1 }] | has not failed
+          events = [{ at = 1s, fail = [Miami, Seattle] }] | no link between Miami and Seattle
+          events = [{ at = 1s, fail = [Miami, Jacksonville] }] | not connected
+          settings = { seer.min-gain = soon } | min-gain
+          seeds = ] | wrong token
+          """)
   void shouldNameTheLineOfAMistake(String line, String problem) {
     assertThatThrownBy(() -> read("# a comment\nseed = 2\n" + line, Map.of()))
         .isInstanceOf(IllegalArgumentException.class)

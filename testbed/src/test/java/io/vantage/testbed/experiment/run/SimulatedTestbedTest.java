@@ -78,10 +78,9 @@ class SimulatedTestbedTest {
     double paths =
         schedule.requests().stream()
             .skip(schedule.firstMeasured())
-            .mapToDouble(
-                request ->
-                    2 * sites.delay(request.source(), leader)
-                        + 2 * sites.delay(leader, sites.named("Atlanta")))
+            .mapToDouble(request ->
+                2 * sites.delay(request.source(), leader)
+                    + 2 * sites.delay(leader, sites.named("Atlanta")))
             .average()
             .orElseThrow();
     assertThat(run.meanMillis(schedule) - paths)
@@ -106,9 +105,9 @@ class SimulatedTestbedTest {
         run(
             "vantage",
             """
-        topology = abilene, at = [Seattle, Atlanta, "New York"], workload = packet-ins, rate = 300, cost = 4.5ms
-        warm-up = 0s, duration = 15s, events = [{ at = 0s, hot-spot = Seattle }]
-        """);
+            topology = abilene, at = [Seattle, Atlanta, "New York"], workload = packet-ins, rate = 300, cost = 4.5ms
+            warm-up = 0s, duration = 15s, events = [{ at = 0s, hot-spot = Seattle }]
+            """);
 
     assertThat(run.movedSwitches()).isPositive();
     assertThat(meanAfter(12, run)).isLessThan(100);
@@ -128,9 +127,9 @@ class SimulatedTestbedTest {
         run(
             "vantage",
             """
-        topology = abilene, at = [Sunnyvale, Houston, Washington], workload = packet-ins, rate = 100, duration = 30s
-        events = [{ at = 0s, fail = ["Los Angeles", Sunnyvale] }]
-        """);
+            topology = abilene, at = [Sunnyvale, Houston, Washington], workload = packet-ins, rate = 100, duration = 30s
+            events = [{ at = 0s, fail = ["Los Angeles", Sunnyvale] }]
+            """);
 
     assertThat(run.movedSwitches()).isPositive();
     assertThat(run.unanswered()).isEmpty();
@@ -142,12 +141,12 @@ class SimulatedTestbedTest {
         run(
             "vantage",
             """
-        topology = abilene, duration = 15s
-        events = [
-          { at = 1s, fail = r1 }, { at = 5s, restore = r1 }
-          { at = 7s, fail = Denver }, { at = 9s, restore = Denver }
-        ]
-        """);
+            topology = abilene, duration = 15s
+            events = [
+              { at = 1s, fail = r1 }, { at = 5s, restore = r1 }
+              { at = 7s, fail = Denver }, { at = 9s, restore = Denver }
+            ]
+            """);
 
     assertThat(run.unanswered()).isEmpty();
     assertThat(run.leaderPeriods())
@@ -159,10 +158,9 @@ class SimulatedTestbedTest {
   void shouldLeaveABurstyLinkOnceAndStillFleeALastingDelay() throws Exception {
     String bursts =
         IntStream.range(0, 20)
-            .mapToObj(
-                i ->
-                    "{ at = %dms, replica = r1, delay = %dms }, "
-                        .formatted(600 * i, i % 2 == 0 ? 40 : 0))
+            .mapToObj(i ->
+                "{ at = %dms, replica = r1, delay = %dms }, "
+                    .formatted(600 * i, i % 2 == 0 ? 40 : 0))
             .collect(Collectors.joining());
     Run run =
         run(
@@ -188,9 +186,8 @@ class SimulatedTestbedTest {
                     .formatted(seconds + 4, disturbance));
 
     assertThat(run.leaderPeriods())
-        .anyMatch(
-            period ->
-                period.partition() == 0 && period.seconds() > 0 && period.seconds() < seconds);
+        .anyMatch(period ->
+            period.partition() == 0 && period.seconds() > 0 && period.seconds() < seconds);
     assertThat(meanAfter(seconds, run)).isLessThan(40);
   }
 
@@ -288,10 +285,9 @@ class SimulatedTestbedTest {
   void shouldMoveNothingWhenAnEqualDelayOfAllReplicasBeginsOrEnds() throws Exception {
     String events =
         IntStream.rangeClosed(1, 3)
-            .mapToObj(
-                n ->
-                    "{ at = 1s, replica = r%1$d, delay = 60ms }, { at = 6s, replica = r%1$d, delay = 0ms }, "
-                        .formatted(n))
+            .mapToObj(n ->
+                "{ at = 1s, replica = r%1$d, delay = 60ms }, { at = 6s, replica = r%1$d, delay = 0ms }, "
+                    .formatted(n))
             .collect(Collectors.joining());
 
     assertThat(run("vantage", "warm-up = 3s, duration = 9s, events = [" + events + "]").moves())
@@ -304,9 +300,9 @@ class SimulatedTestbedTest {
         run(
             "vantage",
             """
-        topology = "fattree,4", duration = 15s
-        events = [{ at = 0s, replica = r1, cpu-limit = 3% }, { at = 5s, replica = r1, cpu-limit = 100% }]
-        """);
+            topology = "fattree,4", duration = 15s
+            events = [{ at = 0s, replica = r1, cpu-limit = 3% }, { at = 5s, replica = r1, cpu-limit = 100% }]
+            """);
 
     assertThat(run.moves()).isEqualTo(2);
     assertThat(Iterables.getLast(run.leaderPeriods()).replica()).isZero();
@@ -360,12 +356,12 @@ class SimulatedTestbedTest {
         run(
             "vantage",
             """
-        warm-up = 3s, duration = 13s
-        events = [
-          { at = 0s, replica = r2, disk = 60ms }, { at = 2s, replica = r2, disk = 0ms }
-          { at = 2500ms, replica = r1, disk = 60ms }
-        ]
-        """);
+            warm-up = 3s, duration = 13s
+            events = [
+              { at = 0s, replica = r2, disk = 60ms }, { at = 2s, replica = r2, disk = 0ms }
+              { at = 2500ms, replica = r1, disk = 60ms }
+            ]
+            """);
 
     assertThat(leadersAt(3.5, run)).doesNotContain(0);
     assertThat(leadersAt(12.5, run)).containsExactlyInAnyOrder(1, 2);
@@ -394,10 +390,9 @@ class SimulatedTestbedTest {
   void shouldNotChaseASicknessThatWandersButStillFleeOneThatLasts() throws Exception {
     String events =
         IntStream.range(0, 18)
-            .mapToObj(
-                i ->
-                    "{ at = %dms, replica = r%d, disk = 60ms }, { at = %dms, replica = r%2$d, disk = 0ms }, "
-                        .formatted(700 * i, 1 + i % 3, 700 * i + 600))
+            .mapToObj(i ->
+                "{ at = %dms, replica = r%d, disk = 60ms }, { at = %dms, replica = r%2$d, disk = 0ms }, "
+                    .formatted(700 * i, 1 + i % 3, 700 * i + 600))
             .collect(Collectors.joining());
     Run run =
         run(

@@ -50,12 +50,11 @@ class TrialTest {
   void shouldPairTheSeedsInTheConfidenceInterval() {
     List<Trial> trials =
         Stream.of(10.0, 20.0, 30.0)
-            .map(
-                base ->
-                    new Trial(
-                        schedule,
-                        List.of(run(any -> base), run(any -> base)),
-                        Map.of("mine", run(any -> 0.9 * base))))
+            .map(base ->
+                new Trial(
+                    schedule,
+                    List.of(run(any -> base), run(any -> base)),
+                    Map.of("mine", run(any -> 0.9 * base))))
             .toList();
 
     ExperimentResult.Row row = new ExperimentResult(experiment, trials).row("mine");

@@ -52,11 +52,10 @@ public final class DiskGuard {
   }
 
   public void watch(Runnable work) {
-    this.<Void>watch(
-        () -> {
-          work.run();
-          return null;
-        });
+    this.<Void>watch(() -> {
+      work.run();
+      return null;
+    });
   }
 
   /** Registers an open file for {@link #checkFiles}. */

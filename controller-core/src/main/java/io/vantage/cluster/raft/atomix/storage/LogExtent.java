@@ -26,13 +26,12 @@ record LogExtent(long minLastIndex, long discardedTerm, long discardedIndex, lon
     Path file = directory.resolve(FILE);
     return DurableFiles.verified(Files.exists(file) ? Files.readAllBytes(file) : new byte[0])
         .map(ByteBuffer::wrap)
-        .map(
-            bytes ->
-                new LogExtent(
-                    bytes.getLong(),
-                    bytes.getLong(),
-                    bytes.getLong(),
-                    bytes.hasRemaining() ? bytes.getLong() : 0));
+        .map(bytes ->
+            new LogExtent(
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.hasRemaining() ? bytes.getLong() : 0));
   }
 
   void write(Path directory) throws IOException {

@@ -36,28 +36,26 @@ public final class ReopeningLogReader extends RaftLogReader {
   }
 
   private <T> T read(Function<RaftLogReader, T> operation) {
-    return disk.watch(
-        () -> {
-          if (reader == null) {
-            reader = log.openReader(log.writer().getLastIndex());
-          }
-          return operation.apply(reader);
-        });
+    return disk.watch(() -> {
+      if (reader == null) {
+        reader = log.openReader(log.writer().getLastIndex());
+      }
+      return operation.apply(reader);
+    });
   }
 
   @Override
   public void reset(long index) {
-    read(
-        current -> {
-          if (index > current.getNextIndex() + MAX_STEPS) {
-            current.close();
-            reader = log.openReader(index - 1); // an append also needs the entry before
-            reader.reset(index);
-          } else {
-            current.reset(index);
-          }
-          return index;
-        });
+    read(current -> {
+      if (index > current.getNextIndex() + MAX_STEPS) {
+        current.close();
+        reader = log.openReader(index - 1); // an append also needs the entry before
+        reader.reset(index);
+      } else {
+        current.reset(index);
+      }
+      return index;
+    });
   }
 
   @Override

@@ -82,28 +82,26 @@ public final class WipingLogWriter extends RaftLogWriter {
 
   @Override
   public <T extends RaftLogEntry> Indexed<T> append(T entry) {
-    return disk.watch(
-        () -> {
-          try {
-            return writer().append(entry);
-          } catch (BufferOverflowException full) {
-            allocateNext();
-            return super.append(entry);
-          }
-        });
+    return disk.watch(() -> {
+      try {
+        return writer().append(entry);
+      } catch (BufferOverflowException full) {
+        allocateNext();
+        return super.append(entry);
+      }
+    });
   }
 
   @Override
   public void append(Indexed<RaftLogEntry> entry) {
-    disk.watch(
-        () -> {
-          try {
-            writer().append(entry);
-          } catch (BufferOverflowException full) {
-            allocateNext();
-            super.append(entry);
-          }
-        });
+    disk.watch(() -> {
+      try {
+        writer().append(entry);
+      } catch (BufferOverflowException full) {
+        allocateNext();
+        super.append(entry);
+      }
+    });
   }
 
   /**

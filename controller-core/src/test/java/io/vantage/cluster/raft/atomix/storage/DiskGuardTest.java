@@ -115,10 +115,9 @@ class DiskGuardTest {
   void shouldEndTheReplicaWhenATaskOfTheEngineFailsAtAFile() throws InterruptedException {
     RaftLogWriter writer = open().writer();
     EngineThread thread = new EngineThread(new SingleThreadContext("raft"), guard);
-    thread.execute(
-        () -> {
-          throw new CompletionException(new ConnectException("Connection refused"));
-        });
+    thread.execute(() -> {
+      throw new CompletionException(new ConnectException("Connection refused"));
+    });
     Thread.sleep(1000);
     assertThat(failures).isEmpty();
 
