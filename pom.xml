@@ -36,13 +36,13 @@
     <!-- The time of every entry in the jars: the same sources and JDK give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Atomix needs Kryo 4. It and OpenFlowJava are built for Netty 4.1. -->
+    <!-- Atomix needs the pools of Kryo 4, which Kryo 5 has replaced. -->
     <atomix.version>3.1.12</atomix.version>
-    <openflowjava.version>0.17.3</openflowjava.version>
-    <netty.version>4.1.140.Final</netty.version>
+    <openflowjava.version>0.20.1</openflowjava.version>
+    <netty.version>4.2.22.Final</netty.version>
     <kryo.version>4.0.3</kryo.version>
     <guava.version>33.8.0-jre</guava.version>
-    <classgraph.version>4.8.200</classgraph.version>
+    <classgraph.version>6.0.4</classgraph.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
 
     <auto-service.version>1.1.1</auto-service.version>
@@ -61,20 +61,19 @@
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <d3.version>7.9.0</d3.version>
+    <d3.version>7.9.2</d3.version>
     <swagger-ui.version>5.36.0</swagger-ui.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
     <asm.version>9.11.1</asm.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <!-- Later versions create a kind of thread pool that the simulator lacks. -->
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <selenium.version>4.55.0</selenium.version>
-    <axe.version>4.11.1</axe.version>
+    <axe.version>4.14.1</axe.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
 
     <errorprone.version>2.54.0</errorprone.version>
@@ -277,6 +276,10 @@
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-transport-classes-epoll</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec</artifactId>
           </exclusion>
           <exclusion>
             <groupId>org.eclipse.jdt</groupId>

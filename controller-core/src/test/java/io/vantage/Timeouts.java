@@ -31,5 +31,7 @@ public final class Timeouts implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
     Awaitility.setDefaultTimeout(TIMEOUT);
+    // Otherwise, Awaitility creates a kind of thread pool that the simulator refuses.
+    Awaitility.pollInSameThread();
   }
 }

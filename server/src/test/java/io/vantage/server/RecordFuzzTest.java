@@ -1,5 +1,6 @@
 package io.vantage.server;
 
+import static com.google.common.base.Verify.verify;
 import static com.google.common.base.Verify.verifyNotNull;
 
 import io.github.classgraph.ClassGraph;
@@ -24,20 +25,28 @@ import java.util.stream.Stream;
 class RecordFuzzTest extends FuzzTarget {
   private final Map<String, WireFormat<?>> formats = new HashMap<>();
 
-  RecordFuzzTest() throws IllegalAccessException {
-    ClassGraph ours = new ClassGraph().acceptPackages("io.vantage").enableAllInfo();
+  RecordFuzzTest() throws ReflectiveOperationException {
+    ClassGraph ours =
+        new ClassGraph()
+            .enableClasspath()
+            .acceptPackages("io.vantage")
+            .enableClassInfo()
+            .enableFieldInfo()
+            .ignoreClassVisibility()
+            .ignoreFieldVisibility();
     try (ScanResult scan =
         ours.filterClasspathElements(path -> !path.matches(".*test(s.jar|-classes)/?")).scan()) {
       for (ClassInfo each : scan.getAllClasses()) {
         for (FieldInfo info : each.getDeclaredFieldInfo()) {
           if (info.isStatic() && info.getTypeDescriptor().toString().equals(Rpc.class.getName())) {
-            Field field = info.loadClassAndGetField();
+            Field field = Class.forName(each.getName()).getDeclaredField(info.getName());
             field.setAccessible(true);
             add((Rpc<?, ?>) field.get(null));
           }
         }
       }
     }
+    verify(!formats.isEmpty(), "the scan has found no messages");
     RecordCodec stored = NetworkTypes.CODEC;
     formats.put(
         "NetworkTypes",

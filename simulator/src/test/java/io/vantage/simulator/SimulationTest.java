@@ -189,7 +189,8 @@ class SimulationTest {
   void shouldNotLetVirtualThreadsIn() {
     assertRefused("startVirtualThread", () -> Thread.startVirtualThread(() -> {}));
     assertRefused("OfVirtual.start", () -> Thread.ofVirtual().start(() -> {}));
-    assertRefused("newVirtualThreadPerTaskExecutor", Executors::newVirtualThreadPerTaskExecutor);
+    assertRefused(
+        "newVirtualThreadPerTaskExecutor", () -> Executors.newVirtualThreadPerTaskExecutor());
   }
 
   @Test

@@ -73,7 +73,9 @@ public final class PeerTls {
     trust.requireReplica(local, chain.toArray(X509Certificate[]::new));
     SslContextBuilder server =
         SslContextBuilder.forServer(key, chain).clientAuth(ClientAuth.REQUIRE);
-    SslContextBuilder client = SslContextBuilder.forClient().keyManager(key, chain);
+    // NameCheck compares the replica's name. Netty would also treat it as a host name.
+    SslContextBuilder client =
+        SslContextBuilder.forClient().keyManager(key, chain).endpointIdentificationAlgorithm(null);
     contexts = Optional.of(new Contexts(build(server, trust), build(client, trust)));
   }
 

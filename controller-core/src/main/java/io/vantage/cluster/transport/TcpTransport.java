@@ -7,9 +7,10 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -58,7 +59,8 @@ public final class TcpTransport implements Transport {
   @Override
   public Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver) {
     EventLoopGroup loops =
-        new NioEventLoopGroup(2, new DefaultThreadFactory("replica-net-" + local, true));
+        new MultiThreadIoEventLoopGroup(
+            2, new DefaultThreadFactory("replica-net-" + local, true), NioIoHandler.newFactory());
     TcpEndpoint endpoint = new TcpEndpoint(local, members, receiver, loops);
     try {
       endpoint.listen(

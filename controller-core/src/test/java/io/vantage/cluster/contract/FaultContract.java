@@ -186,7 +186,6 @@ public abstract class FaultContract extends Contract {
       // From the same thread, and so after the other one if that were still sent.
       Awaitility.await()
           .atMost(SOON)
-          .pollInSameThread()
           .ignoreExceptions()
           .untilAsserted(() -> away.propose(RecordingMachine.update("later")).join());
 

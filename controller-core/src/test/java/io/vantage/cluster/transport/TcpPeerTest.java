@@ -4,7 +4,9 @@ import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
@@ -27,7 +29,8 @@ import org.junit.jupiter.api.Test;
 
 class TcpPeerTest {
 
-  private final NioEventLoopGroup loops = new NioEventLoopGroup(1);
+  private final EventLoopGroup loops =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final EventLoop loop = loops.next();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 

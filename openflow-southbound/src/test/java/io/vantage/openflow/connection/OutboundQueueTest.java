@@ -3,7 +3,8 @@ package io.vantage.openflow.connection;
 import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
@@ -109,7 +110,7 @@ class OutboundQueueTest extends ServerTest {
     restart(settings(settings().timeouts(), 100, 256 * 1024, Optional.empty()));
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
       SwitchChannel channel = listener.connected();
-      long before = PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory();
+      long before = usedDirectMemory();
       int taken = fill(channel);
       for (int i = 0; i < 10_000; i++) {
         taken += channel.send(LARGE) ? 1 : 0;
@@ -130,8 +131,7 @@ class OutboundQueueTest extends ServerTest {
               },
               channel.eventLoop());
       taken += resultOf(more);
-      assertThat(PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory() - before)
-          .isLessThan(32 << 20);
+      assertThat(usedDirectMemory() - before).isLessThan(32 << 20);
       for (int i = 0; i < taken; i++) {
         assertThat(peer.read().type()).isEqualTo(13);
       }
@@ -155,7 +155,7 @@ class OutboundQueueTest extends ServerTest {
     watchFewBuffers();
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
       listener.connected();
-      long before = PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory();
+      long before = usedDirectMemory();
       byte[] packetIn = RawSwitch.message(4, 10, 1, RawSwitch.packetIn13("", "00".repeat(60)));
       ByteBuffer many = ByteBuffer.allocate(packetIn.length * 1_000);
       while (many.hasRemaining()) {
@@ -177,8 +177,7 @@ class OutboundQueueTest extends ServerTest {
       flood.start();
       awaitStandstill(sent);
       assertThat(refused.get()).as("refused messages").isZero();
-      assertThat(PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory() - before)
-          .isLessThan(64 << 20);
+      assertThat(usedDirectMemory() - before).isLessThan(64 << 20);
       stop.set(true);
       int read = 0;
       while (flood.isAlive() || read < sent.get()) {
@@ -199,5 +198,9 @@ class OutboundQueueTest extends ServerTest {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(500))
         .until(() -> number.get() > 0 && last.getAndSet(number.get()) == number.get());
+  }
+
+  private static long usedDirectMemory() {
+    return ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT).metric().usedDirectMemory();
   }
 }

@@ -2,7 +2,7 @@ package io.vantage.openflow.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ResourceLeakDetector;
 import io.vantage.openflow.connection.OpenFlowSettings.Timeouts;
@@ -95,7 +95,7 @@ abstract class ServerTest {
     try (LogCapture log = new LogCapture()) {
       for (int i = 0; i < 2; i++) { // the JVM may tell Netty of lost buffers a moment later
         System.gc();
-        PooledByteBufAllocator.DEFAULT.buffer(1).release();
+        ByteBufAllocator.DEFAULT.buffer(1).release();
       }
       assertThat(log.lines()).noneMatch(ServerTest::reportsOurLeak);
     }

@@ -2,7 +2,8 @@ package io.vantage.testbed.emulation;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vantage.datapath.Datapath;
 import io.vantage.datapath.Frame;
@@ -58,7 +59,8 @@ public final class EmulatedNetwork implements LabNetwork {
 
   private final TopologySpec topology;
   private final EventLoopGroup loops =
-      new NioEventLoopGroup(THREADS, new DefaultThreadFactory("emulation", true));
+      new MultiThreadIoEventLoopGroup(
+          THREADS, new DefaultThreadFactory("emulation", true), NioIoHandler.newFactory());
   private final Map<Long, EmulatedSwitch> switches = new HashMap<>();
   private final List<EmulatedHost> hosts = new ArrayList<>();
   private final Map<TopologySpec.End, Wire> wires = new ConcurrentHashMap<>();

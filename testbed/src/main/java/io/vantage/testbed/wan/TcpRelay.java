@@ -9,7 +9,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -42,7 +43,8 @@ public final class TcpRelay implements AutoCloseable {
 
   private final Wan wan;
   private final EventLoopGroup loops =
-      new EpollEventLoopGroup(THREADS, new DefaultThreadFactory("wan", true));
+      new MultiThreadIoEventLoopGroup(
+          THREADS, new DefaultThreadFactory("wan", true), EpollIoHandler.newFactory());
   private final Set<DelayLine> lines = ConcurrentHashMap.newKeySet();
   private final Map<InetSocketAddress, Target> targets = new LinkedHashMap<>();
 

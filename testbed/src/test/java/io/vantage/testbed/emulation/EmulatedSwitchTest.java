@@ -5,7 +5,9 @@ import static io.vantage.Timeouts.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.vantage.datapath.Datapath;
 import io.vantage.datapath.Frame;
 import io.vantage.model.DatapathId;
@@ -49,7 +51,8 @@ class EmulatedSwitchTest {
   private static final DatapathId DPID = new DatapathId(42);
   private static final byte[] FRAME = new byte[60];
 
-  private final NioEventLoopGroup loops = new NioEventLoopGroup(1);
+  private final EventLoopGroup loops =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final BlockingQueue<Integer> sent = new LinkedBlockingQueue<>();
   private TestController controller;
   private EmulatedSwitch tested;
