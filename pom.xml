@@ -53,14 +53,13 @@
     <ejml.version>0.46.1</ejml.version>
     <commonmark.version>0.33.0</commonmark.version>
     <commons-math.version>3.6.1</commons-math.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <javalin.version>7.3.0</javalin.version>
     <jgrapht.version>1.5.3</jgrapht.version>
     <pcollections.version>5.0.0</pcollections.version>
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>2.7</snakeyaml.version>
     <d3.version>7.9.2</d3.version>
     <swagger-ui.version>5.36.0</swagger-ui.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -70,7 +69,7 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <junit.version>5.14.5</junit.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.14.1</axe.version>
@@ -111,12 +110,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>org.yaml</groupId>
-        <artifactId>snakeyaml</artifactId>
-        <version>${snakeyaml.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -176,6 +170,10 @@
           <exclusion>
             <groupId>io.github.classgraph</groupId>
             <artifactId>classgraph</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec</artifactId>
           </exclusion>
           <exclusion>
             <groupId>io.netty</groupId>

@@ -15,7 +15,6 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -52,6 +51,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Checks the rules that span modules, and those of the apps and the server. */
 @ArchTag("architecture")
@@ -152,6 +152,7 @@ class ArchitectureTest {
               "com.google.auto.service",
               "com.google.common..",
               "com.fasterxml.jackson..",
+              "tools.jackson..",
               "org.slf4j..",
               "java..");
 

@@ -32,7 +32,7 @@ build_tool() {
   local version=none
   command -v "$3" >/dev/null && [[ $(timeout 5 "${@:3}" 2>&1) =~ (version\ \"|javac\ |Maven\ )([0-9.]+) ]] &&
     version=${BASH_REMATCH[2]}
-  if [ $version != none ] && sort -CV <<<"$2"$'\n'"$version"; then
+  if [ "$version" != none ] && sort -CV <<<"$2"$'\n'"$version"; then
     finding "$1" good "$version"
   else
     finding "$1" bad "$version" "requires $2 or newer: ${sudo}scripts/install build"

@@ -1,10 +1,5 @@
 package io.vantage.apps.intent;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import io.vantage.apps.intent.IntentStatus.Route;
@@ -26,6 +21,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts intents and their statuses to and from the JSON text that is kept in the replicated
@@ -93,10 +94,12 @@ public final class IntentCodec {
       JsonNode json = JSON.readTree(text);
       return new StoredIntent(
           Optional.of(intent(json)),
-          Optional.ofNullable(json.get("app")).map(JsonNode::asText),
+          Optional.ofNullable(json.get("app")).map(JsonNode::asString),
           "");
-    } catch (JsonProcessingException e) {
+    } catch (StreamReadException e) {
       return StoredIntent.unreadable("it is not JSON");
+    } catch (JacksonException e) {
+      return StoredIntent.unreadable(e.getOriginalMessage());
     } catch (RuntimeException e) {
       return StoredIntent.unreadable(e.getMessage());
     }
@@ -111,11 +114,11 @@ public final class IntentCodec {
       JsonNode json = JSON.readTree(text);
       return Optional.of(
           new IntentStatus(
-              IntentStatus.State.valueOf(json.required("state").asText()),
-              json.path("reason").asText(),
+              IntentStatus.State.valueOf(json.required("state").asString()),
+              json.path("reason").asString(),
               json.required("version").asLong(),
               Streams.stream(json.path("paths")).map(IntentCodec::route).toList()));
-    } catch (JsonProcessingException | RuntimeException e) {
+    } catch (RuntimeException e) {
       return Optional.empty();
     }
   }
@@ -131,8 +134,8 @@ public final class IntentCodec {
             json.path("bandwidthMbps").asLong(),
             Optional.ofNullable(json.get("maxLatencyNanos"))
                 .map(nanos -> Duration.ofNanos(nanos.asLong())),
-            Metric.valueOf(json.path("metric").asText("HOPS")));
-    String type = json.required("type").asText();
+            Metric.valueOf(json.path("metric").asString("HOPS")));
+    String type = json.required("type").asString();
     return switch (type) {
       case "host-to-host" ->
           new Intent.HostToHost(id, host(json, "a"), host(json, "b"), constraints, protect);
@@ -156,11 +159,11 @@ public final class IntentCodec {
     return new Route(
         path.apply("links"),
         Optional.of("backup").filter(json::has).map(path),
-        json.path("unprotected").asText());
+        json.path("unprotected").asString());
   }
 
   private static HostKey host(JsonNode json, String name) {
-    return new HostKey(MacAddress.parse(json.required(name).asText()), json.path("vlan").asInt());
+    return new HostKey(MacAddress.parse(json.required(name).asString()), json.path("vlan").asInt());
   }
 
   private static MatchField matchField(String text) {
@@ -171,7 +174,7 @@ public final class IntentCodec {
   }
 
   private static ConnectPoint port(JsonNode json, String name) {
-    return port(json.required(name).asText());
+    return port(json.required(name).asString());
   }
 
   private static ConnectPoint port(String text) {
@@ -189,7 +192,7 @@ public final class IntentCodec {
   }
 
   private static <T> List<T> list(JsonNode json, String name, Function<String, T> parser) {
-    return Streams.stream(json.path(name)).map(JsonNode::asText).map(parser).toList();
+    return Streams.stream(json.path(name)).map(JsonNode::asString).map(parser).toList();
   }
 
   private static <T> void putList(

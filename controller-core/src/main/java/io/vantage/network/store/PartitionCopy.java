@@ -121,7 +121,8 @@ record PartitionCopy(
   private static <E extends DesiredEntry> Stream<E> desired(
       List<Contents> switches, Function<Contents, List<E>> kind) {
     return switches.stream()
-        .flatMap(each -> kind.apply(each).stream().sorted(Comparator.comparingLong(E::revision)))
+        .flatMap(each ->
+            kind.apply(each).stream().sorted(Comparator.comparingLong(DesiredEntry::revision)))
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE);
   }
 }

@@ -3,7 +3,6 @@ package io.vantage.devtools.damage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /** Processes of etcd. They have the timeouts of Vantage, and take snapshots about as often. */
 final class EtcdStore extends Store {
@@ -87,6 +87,6 @@ final class EtcdStore extends Store {
   }
 
   private static String decode(JsonNode field) {
-    return new String(Base64.getDecoder().decode(field.asText()), UTF_8);
+    return new String(Base64.getDecoder().decode(field.asString()), UTF_8);
   }
 }

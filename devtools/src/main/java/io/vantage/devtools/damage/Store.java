@@ -1,20 +1,22 @@
 package io.vantage.devtools.damage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A replicated key-value store on loopback addresses, whose replicas are numbered from 1. Its
  * requests fail with an {@link IOException} if the replica refuses them. Not thread-safe.
  */
 abstract sealed class Store permits VantageStore, EtcdStore {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON = new JsonMapper();
   private static final int TIMEOUT_MILLIS = 10_000;
 
   final Path directory;
@@ -62,9 +64,13 @@ abstract sealed class Store permits VantageStore, EtcdStore {
       if (!body.isEmpty()) {
         connection.setRequestProperty("Content-Type", "application/json");
         connection.setDoOutput(true);
-        JSON.writeValue(connection.getOutputStream(), body);
+        connection.getOutputStream().write(JSON.writeValueAsBytes(body));
       }
-      return JSON.readTree(connection.getInputStream());
+      try (InputStream response = connection.getInputStream()) {
+        return JSON.readTree(response.readAllBytes());
+      } catch (JacksonException e) {
+        throw new IOException("the response is not JSON", e);
+      }
     } finally {
       connection.disconnect();
     }

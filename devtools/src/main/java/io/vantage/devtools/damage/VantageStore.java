@@ -1,6 +1,5 @@
 package io.vantage.devtools.damage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import io.vantage.server.ReplicaServer;
 import io.vantage.server.config.SettingsReader;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Whole replicas with the real disk, clock and network. They share this JVM, because a sweep starts
@@ -78,7 +78,7 @@ final class VantageStore extends Store {
     JsonNode data = call(replica, "GET", MAP + "/entries", Map.of()).path("entries");
     Map<String, String> values = new HashMap<>();
     for (JsonNode entry : Iterables.concat(system, data)) {
-      values.put(entry.path("key").asText(), entry.path("value").asText());
+      values.put(entry.path("key").asString(), entry.path("value").asString());
     }
     return values;
   }

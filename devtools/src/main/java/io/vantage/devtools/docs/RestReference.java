@@ -4,12 +4,12 @@ import static io.vantage.devtools.docs.Reference.code;
 import static io.vantage.devtools.docs.Reference.table;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Converts the OpenAPI document of a replica to Markdown, so that the site can search it. */
 final class RestReference {
@@ -19,7 +19,7 @@ final class RestReference {
   static String markdown(JsonNode document) {
     StringBuilder text = new StringBuilder();
     for (JsonNode tag : document.path("tags")) {
-      text.append("\n## %s\n%s\n".formatted(tag.path("name").asText(), description(tag)));
+      text.append("\n## %s\n%s\n".formatted(tag.path("name").asString(), description(tag)));
       for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
         for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
           if (method.getValue().at("/tags/0").equals(tag.path("name"))) {
@@ -37,19 +37,19 @@ final class RestReference {
   }
 
   private static String operation(String title, JsonNode operation) {
-    JsonNode success = operation.path("responses").elements().next();
+    JsonNode success = operation.path("responses").iterator().next();
     return "\n### %s\n%s. %s\n\n- Role: %s\n"
             .formatted(
                 title,
-                operation.path("summary").asText(),
+                operation.path("summary").asString(),
                 description(operation),
-                operation.at("/security/0/token/0").asText("none"))
+                operation.at("/security/0/token/0").asString("none"))
         + content("Request", operation.path("requestBody"))
         + content("Response", success)
         + table(
             List.of("parameter", "type", "description"),
             Streams.stream(operation.path("parameters"))
-                .map(each -> row(each.path("name").asText(), each.path("schema"))));
+                .map(each -> row(each.path("name").asString(), each.path("schema"))));
   }
 
   private static String content(String label, JsonNode message) {
@@ -77,10 +77,10 @@ final class RestReference {
   private static String type(JsonNode schema) {
     JsonNode alternatives = schema.has("oneOf") ? schema.path("oneOf") : schema.path("anyOf");
     if (schema.has("$ref")) {
-      return "[%s](type-%1$s)".formatted(schema.path("$ref").asText().replaceFirst(".*/", ""));
+      return "[%s](type-%1$s)".formatted(schema.path("$ref").asString().replaceFirst(".*/", ""));
     } else if (schema.has("enum")) {
       return Streams.stream(schema.path("enum"))
-          .map(it -> code(it.asText()))
+          .map(it -> code(it.asString()))
           .collect(joining(", "));
     } else if (!alternatives.isEmpty()) {
       return Streams.stream(alternatives).map(RestReference::type).collect(joining(" or "));
@@ -93,8 +93,8 @@ final class RestReference {
     }
     JsonNode names = schema.path("type");
     return names.isArray()
-        ? Streams.stream(names).map(JsonNode::asText).collect(joining(" or "))
-        : names.asText("any");
+        ? Streams.stream(names).map(JsonNode::asString).collect(joining(" or "))
+        : names.asString("any");
   }
 
   private static Stream<Map.Entry<String, JsonNode>> fields(JsonNode schema) {
@@ -102,6 +102,6 @@ final class RestReference {
   }
 
   private static String description(JsonNode node) {
-    return node.path("description").asText().replace("<", "&lt;").replace('\n', ' ');
+    return node.path("description").asString().replace("<", "&lt;").replace('\n', ' ');
   }
 }

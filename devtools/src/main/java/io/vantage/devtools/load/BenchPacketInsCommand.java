@@ -1,13 +1,13 @@
 package io.vantage.devtools.load;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.server.cli.base.LocalCommand;
 import java.io.IOException;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Implements {@code scripts/devtools bench-packet-ins}, a packet-in benchmark for any OpenFlow

@@ -3,8 +3,6 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.File;
 import java.io.IOException;
@@ -26,6 +24,8 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Chrome or Chromium without a window, with one page, driven by Selenium. For one thread. */
 final class Browser implements AutoCloseable {
@@ -97,7 +97,7 @@ final class Browser implements AutoCloseable {
     evaluate("true"); // waits for the new page
     command(
         "Page.removeScriptToEvaluateOnNewDocument",
-        Map.of("identifier", added.path("identifier").asText()));
+        Map.of("identifier", added.path("identifier").asString()));
   }
 
   /** The value of an expression in the page; promises are waited for. */
@@ -129,7 +129,7 @@ final class Browser implements AutoCloseable {
             }
           });
     } catch (IllegalStateException e) {
-      String text = evaluate("document.body.innerText").asText().replaceAll("\\s+", " ");
+      String text = evaluate("document.body.innerText").asString().replaceAll("\\s+", " ");
       throw new IllegalStateException(e.getMessage() + ". The page shows: " + text, e);
     }
   }
@@ -193,7 +193,7 @@ final class Browser implements AutoCloseable {
     command("Performance.enable", Map.of());
     Map<String, Double> metrics = new HashMap<>();
     for (JsonNode metric : command("Performance.getMetrics", Map.of()).path("metrics")) {
-      metrics.put(metric.path("name").asText(), metric.path("value").asDouble());
+      metrics.put(metric.path("name").asString(), metric.path("value").asDouble());
     }
     return new Work(metrics.get("TaskDuration"), metrics.get("ThreadTime"));
   }
@@ -206,8 +206,8 @@ final class Browser implements AutoCloseable {
   List<String> requests() throws IOException {
     for (LogEntry entry : driver.manage().logs().get(LogType.PERFORMANCE)) {
       JsonNode message = JSON.readTree(entry.getMessage()).path("message");
-      String url = message.at("/params/request/url").asText();
-      boolean sent = message.path("method").asText().equals("Network.requestWillBeSent");
+      String url = message.at("/params/request/url").asString();
+      boolean sent = message.path("method").asString().equals("Network.requestWillBeSent");
       if (sent && url.startsWith("http")) { // others are within the browser
         requests.add(url);
       }

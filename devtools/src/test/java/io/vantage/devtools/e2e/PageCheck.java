@@ -1,12 +1,12 @@
 package io.vantage.devtools.e2e;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What is wrong with the accessibility of a page: all that the checker axe finds, of any severity,
@@ -44,13 +44,13 @@ final class PageCheck {
       }
     }
     List<String> found = new ArrayList<>();
-    browser.evaluate(RUN).forEach(each -> found.add(each.asText()));
+    browser.evaluate(RUN).forEach(each -> found.add(each.asString()));
     if (!browser.evaluate(FITS).asBoolean()) {
       found.add("is wider than the window");
     }
     for (JsonNode node : browser.accessibleNodes()) {
-      if (CONTROLS.contains(node.at("/role/value").asText())
-          && node.at("/name/value").asText().isBlank()) {
+      if (CONTROLS.contains(node.at("/role/value").asString())
+          && node.at("/name/value").asString().isBlank()) {
         found.add("has no name: " + node);
       }
     }

@@ -2,7 +2,6 @@ package io.vantage.devtools.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedNetwork;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Measures how fluid the page is with 1,000 switches, to {@code testbed/target/frames.txt}. Takes

@@ -38,7 +38,7 @@ class PageLoginTest {
       String link = ApiClient.webUiOf(url);
       browser.open(link);
       browser.await("the network", TIMEOUT, NETWORK_IS_SHOWN);
-      assertThat(browser.evaluate("location.href").asText()).doesNotContain("login");
+      assertThat(browser.evaluate("location.href").asString()).doesNotContain("login");
 
       browser.click("#log-out");
       browser.await("the form", TIMEOUT, "document.getElementById('login')?.open");

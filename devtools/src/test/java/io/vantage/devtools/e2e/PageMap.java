@@ -57,7 +57,7 @@ record PageMap(Browser browser, Duration timeout) {
   }
 
   List<String> overlappingTexts() {
-    return browser.evaluate(OVERLAPS).valueStream().map(each -> each.asText()).toList();
+    return browser.evaluate(OVERLAPS).valueStream().map(each -> each.asString()).toList();
   }
 
   /** Returns whether the map has a colour of the style sheet, such as {@code path}. */

@@ -3,8 +3,6 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
@@ -58,6 +56,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The web UI in a browser, with three processes and the emulated switches of Internet2, all behind
@@ -387,7 +387,7 @@ class PageTest {
     browser.clickSlowly("#box button", () -> browser.evaluate("show('new')"));
 
     awaitText("box", "new");
-    assertThat(browser.evaluate("window.clicked").asText()).isEqualTo("old");
+    assertThat(browser.evaluate("window.clicked").asString()).isEqualTo("old");
   }
 
   @Test
@@ -534,7 +534,7 @@ class PageTest {
     cluster.kill(0);
     try {
       browser.await("another page", TIMEOUT, "!location.href.includes('127.0.0.1')");
-      int next = browser.evaluate("location.hostname").asText().equals("127.0.0.2") ? 1 : 2;
+      int next = browser.evaluate("location.hostname").asString().equals("127.0.0.2") ? 1 : 2;
       awaitPageOf(next);
       browser.await(
           "the same switch, theme and a reason",
@@ -578,7 +578,7 @@ class PageTest {
         """);
 
     awaitPageOf(0);
-    assertThat(browser.evaluate("document.getElementById('history').textContent").asText())
+    assertThat(browser.evaluate("document.getElementById('history').textContent").asString())
         .doesNotContain("Looking for another replica");
 
     browser.evaluate("hangs = true, delayMillis = 60000");
@@ -615,7 +615,7 @@ class PageTest {
     cluster.kill(2);
     try {
       browser.await("the notice", TIMEOUT, isShown);
-      assertThat(browser.evaluate("document.getElementById('age').textContent").asText())
+      assertThat(browser.evaluate("document.getElementById('age').textContent").asString())
           .matches("No leader: this view may be \\d+ s old");
     } finally {
       cluster.start(1);
@@ -655,7 +655,7 @@ class PageTest {
     browser.await(
         "candidates", TIMEOUT, "document.querySelectorAll('#candidates table').length === 3");
     for (String theme : List.of("light", "dark")) {
-      assertThat(browser.evaluate("document.documentElement.dataset.theme").asText())
+      assertThat(browser.evaluate("document.documentElement.dataset.theme").asString())
           .isEqualTo(theme);
       for (String tab : List.of("details", "trace", "cluster", "seer")) {
         // Not with the mouse, which would go on pointing at something.

@@ -74,7 +74,7 @@ class SwaggerUiTest {
     browser.click(form + " .execute");
     String response = "document.querySelector('" + form + " .live-responses-table .response')";
     browser.await("the response", TIMEOUT, response + " !== null");
-    String text = browser.evaluate(response + ".textContent").asText();
+    String text = browser.evaluate(response + ".textContent").asString();
     assertThat(text).startsWith(Integer.toString(status));
     return text;
   }

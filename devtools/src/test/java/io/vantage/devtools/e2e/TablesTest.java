@@ -315,7 +315,7 @@ class TablesTest {
     browser.click("#listing-search");
     browser.type("reg0=4711 -47115");
     awaitText("listing-pages", "^10 rows");
-    assertThat(browser.evaluate("location.hash").asText())
+    assertThat(browser.evaluate("location.hash").asString())
         .contains("table=rules", "sort=-packets", "search=reg0");
   }
 

@@ -2,8 +2,6 @@ package io.vantage.devtools.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -15,13 +13,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("slow")
 class FaultRunTest {
   private static final List<Integer> SIZES = List.of(3, 5);
 
   /** Jackson reads the clock when it is loaded, which must not happen in a simulation. */
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON = new JsonMapper();
 
   @TempDir private Path directory;
 
@@ -58,7 +58,7 @@ class FaultRunTest {
     assertThat(other.waitFor()).isZero();
     List<String> lines = Files.readAllLines(answer); // logs of the tests may stand before it
     JsonNode there = JSON.readTree(lines.get(lines.size() - 1));
-    assertThat(there.path("trace").asText())
+    assertThat(there.path("trace").asString())
         .isEqualTo(String.format("%016x", outcomes.get(2).runHash()));
   }
 

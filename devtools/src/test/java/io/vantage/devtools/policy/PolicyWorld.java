@@ -3,7 +3,6 @@ package io.vantage.devtools.policy;
 import static io.vantage.devtools.policy.Model.pick;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
@@ -56,6 +55,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Three real replicas and a ring of emulated switches in simulated time. Settings change at random
@@ -276,7 +276,7 @@ final class PolicyWorld {
   }
 
   private void configure(String app, Map<String, ?> settings) {
-    String json = new ObjectMapper().valueToTree(new TreeMap<>(settings)).toString();
+    String json = new JsonMapper().valueToTree(new TreeMap<>(settings)).toString();
     logEvent(app + " " + json);
     commit(new NetworkCommand.SetConfiguration(Apps.settingsKey(app), json));
   }

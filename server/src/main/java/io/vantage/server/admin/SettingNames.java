@@ -1,8 +1,5 @@
 package io.vantage.server.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
@@ -21,6 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Resolves the names in the settings of a built-in app before they are stored. For example, {@code
@@ -52,15 +52,15 @@ public record SettingNames(HostFinder hosts) {
     hosts.search(
         lists.stream()
             .flatMap(JsonNode::valueStream)
-            .flatMap(line -> PAIR.matcher(line.asText()).results())
+            .flatMap(line -> PAIR.matcher(line.asString("")).results())
             .filter(pair -> HOST_KEYS.contains(pair.group(1)) && Names.isName(pair.group(2)))
             .map(pair -> HostName.parse(pair.group(2)))
             .toList());
     Names names = hosts.state().names();
     for (ArrayNode lines : lists) {
       for (int i = 0; i < lines.size(); i++) {
-        if (lines.get(i).isTextual()) {
-          lines.set(i, resolveLine(lines.get(i).asText(), names));
+        if (lines.get(i).isString()) {
+          lines.set(i, resolveLine(lines.get(i).asString(""), names));
         }
       }
     }

@@ -2,9 +2,6 @@ package io.vantage.server.api;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
@@ -36,6 +33,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads and writes the JSON of the API, including the types of the network model. Thread-safe. */
 public final class Json {
@@ -132,7 +132,10 @@ public final class Json {
           .names(IntentStatus.State.class)
           .names(AwaitedState.class)
           .custom(
-              PortNumber.class, PORT, PortNumber::toJson, port -> PortNumber.parse(port.asText()))
+              PortNumber.class,
+              PORT,
+              PortNumber::toJson,
+              port -> PortNumber.parse(port.asString("")))
           .custom(ConnectPoint.class, CONNECT_POINT, Json::fields, Json::connectPoint)
           .inRequests(ConnectPoint.class, CONNECT_POINT_OR_TEXT, Json::connectPoint)
           .custom(MatchSpec.class, MATCH, Json::fields, Json::match)
@@ -154,20 +157,17 @@ public final class Json {
               Cookie.class,
               COOKIE,
               Cookie::toString,
-              node -> new Cookie(Field.unsigned(node.asText())))
-          .inRequests(Cookie.class, COOKIE, node -> Cookie.parse(node.asText()))
-          .inRequests(Commit.class, "{\"type\": \"string\"}", node -> Commit.parse(node.asText()));
+              node -> new Cookie(Field.unsigned(node.asString(""))))
+          .inRequests(Cookie.class, COOKIE, node -> Cookie.parse(node.asString("")))
+          .inRequests(
+              Commit.class, "{\"type\": \"string\"}", node -> Commit.parse(node.asString("")));
 
   public static final JsonMapper MAPPER = TYPES.mapper();
 
   private Json() {}
 
   public static byte[] write(Object value) {
-    try {
-      return MAPPER.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return MAPPER.writeValueAsBytes(value);
   }
 
   /**
@@ -178,8 +178,8 @@ public final class Json {
   public static <T> T read(byte[] json, Class<T> type) {
     try {
       return MAPPER.readValue(json, type);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    } catch (JacksonException e) {
+      throw new UncheckedIOException(new IOException(e.getOriginalMessage(), e));
     }
   }
 
@@ -213,8 +213,8 @@ public final class Json {
   private static ConnectPoint connectPoint(JsonNode node) {
     return connectPoint(
         node.isObject()
-            ? node.path("dpid").asText() + "/" + node.path("port").asText()
-            : node.asText());
+            ? node.path("dpid").asString("") + "/" + node.path("port").asString("")
+            : node.asString(""));
   }
 
   /**
@@ -257,8 +257,8 @@ public final class Json {
   }
 
   private static MatchSpec match(JsonNode node) {
-    if (node.isTextual()) {
-      return MatchSpec.of(node.asText());
+    if (node.isString()) {
+      return MatchSpec.of(node.asString(""));
     }
     checkArgument(
         node.isObject(), "must be an object of fields or a string, got %s", Types.kind(node));
@@ -266,11 +266,11 @@ public final class Json {
     for (Map.Entry<String, JsonNode> field : node.properties()) {
       JsonNode value = field.getValue();
       checkArgument(
-          value.isTextual() || value.isIntegralNumber(),
+          value.isString() || value.isIntegralNumber(),
           "%s: must be a string or a whole number, got %s",
           field.getKey(),
           Types.kind(value));
-      values.put(field.getKey(), value.asText());
+      values.put(field.getKey(), value.asString(""));
     }
     return new MatchSpec("", values);
   }
@@ -282,10 +282,10 @@ public final class Json {
 
   private static String text(JsonNode action) {
     checkArgument(
-        action.isTextual(),
+        action.isString(),
         "must be a list of strings such as \"output:2\", got %s",
         Types.kind(action));
-    return action.asText();
+    return action.asString("");
   }
 
   /**

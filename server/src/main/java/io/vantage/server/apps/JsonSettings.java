@@ -1,23 +1,6 @@
 package io.vantage.server.apps;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.databind.util.LRUMap;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.google.common.base.Ascii;
-import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -33,27 +16,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
+import tools.jackson.databind.ser.std.ToStringSerializer;
+import tools.jackson.databind.type.TypeFactory;
 
 /** Converts settings of apps to and from JSON objects. */
 public final class JsonSettings implements AppSettingsReader {
   private static final int MAX_QUOTED_LENGTH = 60;
 
   /** Creates a new mapper each time, because mappers cache classes and would leak those of apps. */
-  private static JsonMapper mapper() {
-    return JsonMapper.builder()
-        .typeFactory(TypeFactory.defaultInstance().withCache(new LRUMap<>(16, 64)))
-        .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+  private static JsonMapper mapper(JacksonModule... modules) {
+    return JsonMapper.builderWithJackson2Defaults()
+        .addModules(modules)
+        .typeFactory(TypeFactory.createDefaultInstance())
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
         .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
         .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
         .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+        .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
         .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
         .build();
   }
 
   /** Returns the stored values, valid or not, of the keys that the default settings have. */
   static ObjectNode stored(String text, Record defaults) {
-    return object(text).retain(Lists.newArrayList(mapper().valueToTree(defaults).fieldNames()));
+    return object(text).retain(mapper().valueToTree(defaults).propertyNames());
   }
 
   /** Converts an object of an app to JSON. Addresses and other values of Vantage become strings. */
@@ -62,8 +61,8 @@ public final class JsonSettings implements AppSettingsReader {
     Stream.of(DatapathId.class, MacAddress.class, IpPrefix.class, ConnectPoint.class)
         .forEach(type -> values.addSerializer(type, ToStringSerializer.instance));
     try {
-      return mapper().registerModules(values, new Jdk8Module()).writeValueAsString(value);
-    } catch (JsonProcessingException e) {
+      return mapper(values).writeValueAsString(value);
+    } catch (JacksonException e) {
       throw new IllegalStateException(
           "the result cannot be sent as JSON: " + e.getOriginalMessage(), e);
     }
@@ -74,7 +73,7 @@ public final class JsonSettings implements AppSettingsReader {
     JsonMapper json = mapper();
     try {
       return json.readTree(text) instanceof ObjectNode given ? given : json.createObjectNode();
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalStateException("the stored settings are not JSON", e);
     }
   }
@@ -92,10 +91,8 @@ public final class JsonSettings implements AppSettingsReader {
     }
     JsonMapper json = mapper();
     ObjectNode whole = json.valueToTree(defaults);
+    ObjectNode given = parse(json, text);
     try {
-      if (!(json.readTree(text) instanceof ObjectNode given)) {
-        throw new IllegalArgumentException("settings must be a JSON object");
-      }
       given
           .properties()
           .forEach(each -> refuseNull(each::getKey, each.getValue(), whole.path(each.getKey())));
@@ -103,9 +100,18 @@ public final class JsonSettings implements AppSettingsReader {
       @SuppressWarnings("unchecked")
       Class<C> type = (Class<C>) defaults.getClass();
       return json.treeToValue(whole, type);
-    } catch (JsonMappingException e) {
+    } catch (JacksonException e) {
       throw explain(e, whole);
-    } catch (JsonProcessingException e) {
+    }
+  }
+
+  private static ObjectNode parse(JsonMapper json, String text) {
+    try {
+      if (json.readTree(text) instanceof ObjectNode given) {
+        return given;
+      }
+      throw new IllegalArgumentException("settings must be a JSON object");
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("settings must be a JSON object", e);
     }
   }
@@ -126,17 +132,17 @@ public final class JsonSettings implements AppSettingsReader {
   /**
    * Explains an error in terms of settings, because Jackson's own messages refer to Java classes.
    */
-  private static IllegalArgumentException explain(JsonMappingException problem, JsonNode settings) {
+  private static IllegalArgumentException explain(JacksonException problem, JsonNode settings) {
     StringBuilder where = new StringBuilder();
     JsonNode value = settings;
-    for (JsonMappingException.Reference step : problem.getPath()) {
-      String name = step.getFieldName();
+    for (JacksonException.Reference step : problem.getPath()) {
+      String name = step.getPropertyName();
       where.append(
           name == null ? "[" + step.getIndex() + "]" : where.isEmpty() ? name : "." + name);
       value = name == null ? value.path(step.getIndex()) : value.path(name);
     }
     if (Secrets.isSecret(where.toString())) {
-      value = TextNode.valueOf(Secrets.HIDDEN); // Viewers see this error as a warning.
+      value = StringNode.valueOf(Secrets.HIDDEN); // Viewers see this error as a warning.
     }
     if (!where.isEmpty()) {
       return new InvalidSettingException(where.toString(), rule(problem, value), problem);
@@ -146,7 +152,7 @@ public final class JsonSettings implements AppSettingsReader {
         : new IllegalArgumentException(rule(problem, value), problem);
   }
 
-  private static String rule(JsonMappingException problem, JsonNode value) {
+  private static String rule(JacksonException problem, JsonNode value) {
     if (problem instanceof UnrecognizedPropertyException unknown) {
       List<String> known =
           unknown.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList();
@@ -192,8 +198,7 @@ public final class JsonSettings implements AppSettingsReader {
           if (byDefault.isMissingNode()) {
             throw new InvalidSettingException(
                 each.getKey(),
-                "is unknown. The settings are "
-                    + String.join(", ", Lists.newArrayList(defaults.fieldNames())));
+                "is unknown. The settings are " + String.join(", ", defaults.propertyNames()));
           } else if (!byDefault.isNull()
               && byDefault.getNodeType() != each.getValue().getNodeType()) {
             throw new InvalidSettingException(

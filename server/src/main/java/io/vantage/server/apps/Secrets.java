@@ -1,10 +1,10 @@
 package io.vantage.server.apps;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.server.apps.supervisor.DesiredApp;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Hides secret settings from viewers. An app marks a setting as secret by its name, which must
@@ -42,7 +42,7 @@ public final class Secrets {
     if (value instanceof ObjectNode object) {
       object.properties().stream()
           .filter(setting -> isSecret(setting.getKey()))
-          .forEach(setting -> setting.setValue(object.textNode(HIDDEN)));
+          .forEach(setting -> setting.setValue(object.stringNode(HIDDEN)));
     }
     value.forEach(Secrets::replaceSecrets);
   }

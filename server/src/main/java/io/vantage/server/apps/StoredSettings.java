@@ -4,9 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static io.vantage.network.store.NetworkCommands.MAX_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Lists;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.InitializeConfiguration;
@@ -19,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and changes the settings of one app in the cluster's configuration, whether or not the app
@@ -137,8 +136,6 @@ public record StoredSettings(
 
   private ObjectNode withoutOldKeys(String text) {
     ObjectNode all = JsonSettings.object(text);
-    return remoteDefaults
-        .map(known -> all.retain(Lists.newArrayList(known.fieldNames())))
-        .orElse(all);
+    return remoteDefaults.map(known -> all.retain(known.propertyNames())).orElse(all);
   }
 }

@@ -2,7 +2,6 @@ package io.vantage.server.backup;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Spelling;
 import io.vantage.server.api.ApiException;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Traverses a JSON document and collects errors, instead of stopping at the first one. This class

@@ -1,7 +1,5 @@
 package io.vantage.server.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
@@ -31,6 +29,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts the part of the desired state that users have configured to a document, which {@link
@@ -126,7 +126,7 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
         .sorted(
             Comparator.comparingInt((Map.Entry<FlowRule, ObjectNode> it) -> it.getKey().table())
                 .thenComparingInt(it -> -it.getKey().priority())
-                .thenComparing(it -> it.getValue().path("match").asText()))
+                .thenComparing(it -> it.getValue().path("match").asString("")))
         .forEach(it ->
             sectionOf.apply(it.getKey().dpid()).withArrayProperty("flows").add(it.getValue()));
     return all;

@@ -1,6 +1,5 @@
 package io.vantage.server.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.Intents;
 import io.vantage.network.StateKey;
@@ -13,6 +12,7 @@ import io.vantage.server.apps.supervisor.DesiredApp;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Exports the desired state as YAML or JSON, and imports such a file. This class is thread-safe.

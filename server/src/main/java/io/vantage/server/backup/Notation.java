@@ -2,36 +2,37 @@ package io.vantage.server.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import com.fasterxml.jackson.core.util.Separators;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
-import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.schema.FieldError;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.core.util.Separators;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLParser;
+import tools.jackson.dataformat.yaml.YAMLReadFeature;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
+import tools.jackson.dataformat.yaml.util.StringQuotingChecker;
 
 /** The text formats of an export, with the code that reads and writes them. */
 enum Notation {
@@ -56,19 +57,25 @@ enum Notation {
 
   private static final YAMLMapper YAML_MAPPER = new YAMLMapper(yaml());
   private static final JsonMapper JSON_MAPPER =
-      JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+      JsonMapper.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
 
   private static YAMLFactory yaml() {
-    LoaderOptions limits = new LoaderOptions();
-    limits.setCodePointLimit(BackupApi.MAX_EXPORT_BYTES);
+    LoadSettings limits =
+        LoadSettings.builder()
+            .setSchema(new CoreSchema())
+            .setCodePointLimit(BackupApi.MAX_EXPORT_BYTES)
+            .build();
     return YAMLFactory.builder()
-        .loaderOptions(limits)
+        .loadSettings(limits)
         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-        .enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL)
-        .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
-        .enable(YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR)
-        .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-        .disable(YAMLGenerator.Feature.SPLIT_LINES)
+        .enable(YAMLReadFeature.EMPTY_STRING_AS_NULL)
+        .enable(YAMLWriteFeature.MINIMIZE_QUOTES)
+        .enable(YAMLWriteFeature.INDENT_ARRAYS_WITH_INDICATOR)
+        .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER)
+        .disable(YAMLWriteFeature.SPLIT_LINES)
         .stringQuotingChecker(
             new StringQuotingChecker() {
               @Override
@@ -92,19 +99,17 @@ enum Notation {
 
   /** Formats a document, with one value on each line. */
   byte[] write(JsonNode document) {
-    try {
-      if (this == YAML) {
-        return YAML_MAPPER.writeValueAsBytes(document);
-      }
-      DefaultPrettyPrinter lines =
-          new DefaultPrettyPrinter(
-                  Separators.createDefaultInstance()
-                      .withObjectFieldValueSpacing(Separators.Spacing.AFTER))
-              .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
-      return Bytes.concat(JSON_MAPPER.writer(lines).writeValueAsBytes(document), new byte[] {'\n'});
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
+
+    if (this == YAML) {
+      return YAML_MAPPER.writeValueAsBytes(document);
     }
+    DefaultPrettyPrinter lines =
+        new DefaultPrettyPrinter(
+                Separators.createDefaultInstance()
+                    .withObjectNameValueSpacing(Separators.Spacing.AFTER))
+            .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+    return Bytes.concat(
+        JSON_MAPPER.writer().with(lines).writeValueAsBytes(document), new byte[] {'\n'});
   }
 
   /**
@@ -119,19 +124,18 @@ enum Notation {
     try (JsonParser parser = strict(parser(text))) {
       JsonNode document = JSON_MAPPER.readTree(parser);
       if (parser.nextToken() != null) {
-        throw new JsonParseException(parser, "a second document begins here");
+        throw new StreamReadException(parser, "a second document begins here");
       }
       return document == null ? MissingNode.getInstance() : document;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       if (!Utf8.isWellFormed(text)) {
         throw invalid(1, "it is not text in UTF-8. A backup is for 'vantage restore'");
-      } else if (e.getCause() instanceof MarkedYAMLException yaml) {
-        throw invalid(yaml.getProblemMark().getLine() + 1, yaml.getProblem());
+      } else if (e.getCause() instanceof MarkedYamlEngineException yaml) {
+        throw invalid(
+            yaml.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1), yaml.getProblem());
       }
       int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
       throw invalid(line, e.getOriginalMessage().replaceFirst(" \\(start marker at .*", ""));
-    } catch (IOException e) {
-      throw invalid(1, e.getMessage());
     }
   }
 
@@ -150,7 +154,7 @@ enum Notation {
     return ApiException.badRequest("line " + line, "cannot be read as " + this + ": " + reason);
   }
 
-  private JsonParser parser(byte[] text) throws IOException {
+  private JsonParser parser(byte[] text) {
     return (this == YAML ? YAML_MAPPER : JSON_MAPPER).createParser(text);
   }
 
@@ -161,13 +165,13 @@ enum Notation {
   private static JsonParser strict(JsonParser plain) {
     return new JsonParserDelegate(plain) {
       @Override
-      public JsonToken nextToken() throws IOException {
+      public JsonToken nextToken() {
         JsonToken next = plain.nextToken();
         if (plain instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-          throw new JsonParseException(plain, "aliases are not supported. Write the value out");
-        } else if (next != null && next.isNumeric() && OCTAL.matcher(plain.getText()).matches()) {
-          throw new JsonParseException(
-              plain, "put " + plain.getText() + " in quotes, or omit its leading zeros");
+          throw new StreamReadException(plain, "aliases are not supported. Write the value out");
+        } else if (next != null && next.isNumeric() && OCTAL.matcher(plain.getString()).matches()) {
+          throw new StreamReadException(
+              plain, "put " + plain.getString() + " in quotes, or omit its leading zeros");
         }
         return next;
       }
@@ -186,8 +190,6 @@ enum Notation {
       if (parser.nextToken() != null) {
         findLines(parser, 0, IntStream.range(0, lines.length).toArray(), errors, lines);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return IntStream.range(0, lines.length)
         .boxed()
@@ -207,14 +209,13 @@ enum Notation {
    * @param inside the indexes of the errors whose fields begin with that path
    */
   private static void findLines(
-      JsonParser parser, int length, int[] inside, List<FieldError> errors, int[] lines)
-      throws IOException {
+      JsonParser parser, int length, int[] inside, List<FieldError> errors, int[] lines) {
     if (inside.length == 0 || !parser.currentToken().isStructStart()) {
       parser.skipChildren();
       return;
     }
     for (int index = 0; !parser.nextToken().isStructEnd(); index++) {
-      boolean isField = parser.hasToken(JsonToken.FIELD_NAME);
+      boolean isField = parser.hasToken(JsonToken.PROPERTY_NAME);
       String step = isField ? (length == 0 ? "" : ".") + parser.currentName() : "[" + index + "]";
       int[] deeper =
           IntStream.of(inside).filter(i -> hasStep(errors.get(i).field(), length, step)).toArray();

@@ -3,8 +3,6 @@ package io.vantage.server.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Ints;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.Json;
@@ -28,6 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 
 /** Turns one call of an API method into an HTTP request, and the response into its result. */
 final class ApiCall {
@@ -77,10 +77,12 @@ final class ApiCall {
   private static String encode(JsonNode value) {
     Stream<String> parts =
         value.isObject()
-            ? value.propertyStream().map(field -> field.getKey() + "=" + field.getValue().asText())
+            ? value
+                .propertyStream()
+                .map(field -> field.getKey() + "=" + field.getValue().asString(""))
             : value.isArray()
-                ? value.valueStream().map(JsonNode::asText)
-                : Stream.of(value.asText());
+                ? value.valueStream().map(JsonNode::asString)
+                : Stream.of(value.asString(""));
     return URLEncoder.encode(parts.collect(joining(",")), UTF_8).replace("+", "%20");
   }
 
@@ -132,8 +134,8 @@ final class ApiCall {
     }
     try (stream) {
       JavaType result = Json.MAPPER.constructType(method.getGenericReturnType());
+      byte[] bytes = stream.readAllBytes();
       if (type == RawResponse.class) {
-        byte[] bytes = stream.readAllBytes();
         if (bytes.length < connection.getContentLengthLong()) {
           throw new IOException("the response is incomplete");
         }
@@ -141,11 +143,11 @@ final class ApiCall {
       } else if (type == Tagged.class) {
         return new Tagged<>(
             connection.getHeaderField("ETag"),
-            Json.MAPPER.readValue(stream, result.containedType(0)));
+            Json.MAPPER.readValue(bytes, result.containedType(0)));
       } else if (type == List.class) {
-        return Json.MAPPER.readerFor(result).at("/" + Operation.listName(path)).readValue(stream);
+        return Json.MAPPER.readerFor(result).at("/" + Operation.listName(path)).readValue(bytes);
       }
-      return Json.MAPPER.readValue(stream, result);
+      return Json.MAPPER.readValue(bytes, result);
     }
   }
 }

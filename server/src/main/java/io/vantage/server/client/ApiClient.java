@@ -1,6 +1,5 @@
 package io.vantage.server.client;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.Json;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
+import tools.jackson.core.JacksonException;
 
 /**
  * Calls the REST API of a cluster through the interfaces of {@code api}. Thread-safe.
@@ -181,7 +181,7 @@ public final class ApiClient {
       throw new UncheckedIOException(new IOException(error.getMessage())); // Another may serve it.
     } catch (UncheckedIOException e) {
       throw e.getCause();
-    } catch (JsonProcessingException | IllegalArgumentException e) {
+    } catch (JacksonException | IllegalArgumentException e) {
       throw new ApiException(
           BAD_GATEWAY,
           url
@@ -205,7 +205,7 @@ public final class ApiClient {
       if (body == null) {
         return new ApiException(status, "HTTP status " + status);
       }
-      ProblemDetails problem = Json.MAPPER.readValue(body, ProblemDetails.class);
+      ProblemDetails problem = Json.MAPPER.readValue(body.readAllBytes(), ProblemDetails.class);
       return new ApiException(status, problem.detail(), problem.errors().orElse(List.of()));
     }
   }

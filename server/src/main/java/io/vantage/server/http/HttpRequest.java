@@ -1,21 +1,19 @@
 package io.vantage.server.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.javalin.http.Context;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.api.schema.Route;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A request whose body has arrived completely. */
 public record HttpRequest(Context context, byte[] bytes, Route route) implements Operation.Request {
@@ -32,8 +30,7 @@ public record HttpRequest(Context context, byte[] bytes, Route route) implements
                   .streamReadConstraints(
                       StreamReadConstraints.builder().maxTokenCount(MAX_JSON_TOKENS).build())
                   .build())
-          .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .build();
 
   @Override
@@ -68,15 +65,13 @@ public record HttpRequest(Context context, byte[] bytes, Route route) implements
   public static JsonNode parse(byte[] json) {
     try {
       return STRICT_JSON.readTree(json);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       String position =
           Optional.ofNullable(e.getLocation())
               .map(at -> " at line " + at.getLineNr() + ", column " + at.getColumnNr())
               .orElse("");
       String reason = e.getOriginalMessage().replaceFirst(" \\(start marker at .*", "");
       throw ApiException.badRequest("body", "is not JSON" + position + ": " + reason);
-    } catch (IOException wrongEncoding) {
-      throw ApiException.badRequest("body", "is not JSON: " + wrongEncoding.getMessage());
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.javalin.http.Context;
@@ -13,6 +12,7 @@ import io.vantage.server.http.HttpRequest;
 import io.vantage.server.remote.RemoteApps;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
 
 /** Passes REST requests to the apps that serve operations of their own. */
 record AppRequests(AppControl apps) {
@@ -48,8 +48,8 @@ record AppRequests(AppControl apps) {
 
   private static boolean isObjectOrArray(String body) {
     try {
-      return HttpRequest.STRICT_JSON.readTree(body).isContainerNode();
-    } catch (JsonProcessingException notJson) {
+      return HttpRequest.STRICT_JSON.readTree(body).isContainer();
+    } catch (JacksonException notJson) {
       return false;
     }
   }

@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.Resources;
 import io.javalin.http.Context;
 import io.vantage.server.api.cluster.DocumentationApi;
@@ -8,6 +7,7 @@ import io.vantage.server.api.schema.RawResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the documentation of the API, for one request. */
 record DocumentationResource(Supplier<ObjectNode> document, Context http)

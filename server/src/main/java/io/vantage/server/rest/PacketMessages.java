@@ -2,7 +2,6 @@ package io.vantage.server.rest;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.counters.FlowRemoved;
@@ -29,6 +28,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The messages of {@link PacketSocket}, without their {@code type} field. See

@@ -2,10 +2,6 @@ package io.vantage.server.rest;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
@@ -59,6 +55,10 @@ import java.util.function.Supplier;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.api.StatusCode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * The WebSocket connection of one remote app. The server delivers one message at a time, on the
@@ -177,16 +177,18 @@ final class PacketSocket implements Subscriber.Outlet {
   // ---- from the app
 
   private void read(String text) {
+    JsonNode json;
     try {
-      JsonNode json = HttpRequest.STRICT_JSON.readTree(text);
-      (json.isArray() ? json : List.of(json)).forEach(this::handle);
-    } catch (JsonProcessingException e) {
+      json = HttpRequest.STRICT_JSON.readTree(text);
+    } catch (JacksonException e) {
       reject("the message is not JSON: " + quote(e.getOriginalMessage()));
+      return;
     }
+    (json.isArray() ? json : List.of(json)).forEach(this::handle);
   }
 
   private void handle(JsonNode message) {
-    String type = message.path("type").asText();
+    String type = message.path("type").asString("");
     try {
       if (!HANDLERS.containsKey(type)) {
         throw ApiException.badRequest(
@@ -210,7 +212,7 @@ final class PacketSocket implements Subscriber.Outlet {
       }
       sendNotice("error", "%s: %s (in %s)".formatted(quote(type), problem, quote(message)));
       if (type.equals("answer")) {
-        subscriber.get().answer(message.path("id").asLong(), Verdict.LATE);
+        subscriber.get().answer(message.path("id").asLong(0), Verdict.LATE);
       }
     }
   }

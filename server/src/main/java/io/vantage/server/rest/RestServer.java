@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
 import com.google.common.net.HostAndPort;
@@ -70,6 +69,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the REST API and the web UI of a replica. It connects all resources with their parts. */
 public final class RestServer implements AutoCloseable {

@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.vantage.apps.traffic.TrafficEngineering;
 import io.vantage.northbound.AppRequest;
 import io.vantage.server.admin.Await;
@@ -12,6 +11,7 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.remote.RemoteApps;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
 
 /** Serves the large flows, which the app or a subclass of it lists. */
 record TrafficResource(AppControl apps) implements TrafficApi {
@@ -35,7 +35,7 @@ record TrafficResource(AppControl apps) implements TrafficApi {
   private static List<LargeFlowResponse> parse(String app, AppRequest.Response response) {
     try {
       return Json.MAPPER.readerForListOf(LargeFlowResponse.class).readValue(response.body());
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new ApiException(
           409, "app " + app + " lists no large flows. It says: " + response.body());
     }

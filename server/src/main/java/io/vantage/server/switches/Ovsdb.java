@@ -1,8 +1,5 @@
 package io.vantage.server.switches;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.io.ByteStreams;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,6 +17,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A short session with the database of Open vSwitch (RFC 7047). Its methods block. The session
@@ -30,7 +32,11 @@ final class Ovsdb implements Closeable {
   static final Duration SESSION_TIMEOUT = Duration.ofSeconds(4);
 
   private static final int MAX_BYTES = 16 << 20;
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
 
   private final SocketChannel socket;
   private final InputStream in;
@@ -56,7 +62,7 @@ final class Ovsdb implements Closeable {
     parameters.add(0, "Open_vSwitch");
     Map<String, ?> request = Map.of("method", "transact", "params", parameters, "id", 0);
     socket.write(ByteBuffer.wrap(JSON.writeValueAsBytes(request)));
-    JsonNode response = JSON.reader().without(JsonParser.Feature.AUTO_CLOSE_SOURCE).readTree(in);
+    JsonNode response = read();
     if (!response.path("result").isArray()) {
       throw new IOException("no answer of a database");
     }
@@ -66,6 +72,17 @@ final class Ovsdb implements Closeable {
       }
     }
     return response.path("result");
+  }
+
+  /** Reads one message, and leaves the connection open for the next. */
+  private JsonNode read() throws IOException {
+    try {
+      return JSON.readTree(in);
+    } catch (JacksonException e) {
+      throw e.getCause() instanceof IOException cause
+          ? cause
+          : new IOException(e.getOriginalMessage(), e);
+    }
   }
 
   static Map<String, ?> select(String table, String... columns) {
@@ -82,7 +99,7 @@ final class Ovsdb implements Closeable {
    * one element as just that element.
    */
   static Stream<JsonNode> elements(JsonNode value) {
-    return List.of("set", "map").contains(value.path(0).asText())
+    return List.of("set", "map").contains(value.path(0).asString(""))
         ? value.path(1).valueStream()
         : Stream.of(value);
   }
@@ -93,8 +110,8 @@ final class Ovsdb implements Closeable {
    */
   static String get(JsonNode map, String key) {
     return elements(map)
-        .filter(pair -> pair.path(0).asText().equals(key))
-        .map(pair -> pair.path(1).asText())
+        .filter(pair -> pair.path(0).asString("").equals(key))
+        .map(pair -> pair.path(1).asString(""))
         .findFirst()
         .orElse("");
   }

@@ -5,8 +5,6 @@ import static io.vantage.server.switches.Ovsdb.get;
 import static io.vantage.server.switches.Ovsdb.select;
 import static io.vantage.server.switches.Ovsdb.whereRowIs;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import com.google.common.primitives.Longs;
@@ -22,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * A snapshot of the queues of one bridge, read from its database (see ovs-vswitchd.conf.db(5)). A
@@ -66,23 +66,23 @@ final class QosTables {
     }
     JsonNode bridge =
         rows.row("Bridge").values().stream()
-            .filter(row -> row.path("datapath_id").asText().equals(anyPort.dpid().toString()))
+            .filter(row -> row.path("datapath_id").asString("").equals(anyPort.dpid().toString()))
             .filter(row ->
                 referencedRows(row, "ports", "Port").anyMatch(port -> isSamePort(port, anyPort)))
             .findFirst()
             .orElseThrow(() -> new IOException("a database of other switches"));
-    inUserspace = bridge.path("datapath_type").asText().equals("netdev");
+    inUserspace = bridge.path("datapath_type").asString("").equals("netdev");
     for (JsonNode port : referencedRows(bridge, "ports", "Port").toList()) {
       referencedRows(port, "interfaces", "Interface")
-          .forEach(each -> ports.put(each.path("ofport").asInt(), port));
+          .forEach(each -> ports.put(each.path("ofport").asInt(0), port));
     }
   }
 
   private boolean isSamePort(JsonNode port, Port expected) {
     return referencedRows(port, "interfaces", "Interface")
         .anyMatch(each ->
-            each.path("ofport").asInt() == expected.number()
-                && each.path("mac_in_use").asText().equals(expected.mac().toString()));
+            each.path("ofport").asInt(0) == expected.number()
+                && each.path("mac_in_use").asString("").equals(expected.mac().toString()));
   }
 
   /** Returns the rows of a table to which a column refers. */
@@ -108,7 +108,7 @@ final class QosTables {
         queues.add(
             new PortQueue(
                 port,
-                pair.path(0).asInt(),
+                pair.path(0).asInt(0),
                 kbps(queue, "min-rate"),
                 kbps(queue, "max-rate"),
                 kbps(qos, "max-rate")));
@@ -134,7 +134,7 @@ final class QosTables {
       throw new RefusedException(
           "others have set up the queues of this port. To give those up, type on its machine: sudo"
               + " ovs-vsctl clear port "
-              + port.path("name").asText()
+              + port.path("name").asString("")
               + " qos");
     }
     List<Map<String, ?>> steps = new ArrayList<>();
@@ -191,7 +191,7 @@ final class QosTables {
         Map.of(
             "op", "mutate", "table", "Open_vSwitch", "where", List.of(), "mutations", increment));
     steps.add(select("Open_vSwitch", "next_cfg"));
-    long next = database.transact(steps).path(steps.size() - 1).at("/rows/0/next_cfg").asLong();
+    long next = database.transact(steps).path(steps.size() - 1).at("/rows/0/next_cfg").asLong(0);
     List<?> behind = List.of(List.of("cur_cfg", "<", next));
     long longerThanTheSession = 2 * Ovsdb.SESSION_TIMEOUT.toMillis();
     database.transact(

@@ -2,8 +2,6 @@ package io.vantage.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.Load;
@@ -19,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class SeerMapperTest {
   private static final ReplicaId R1 = new ReplicaId("r1");

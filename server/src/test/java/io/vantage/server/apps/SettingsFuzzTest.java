@@ -4,12 +4,12 @@ import static com.google.common.base.Verify.verify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.google.common.collect.Maps;
 import io.vantage.fuzz.FuzzTarget;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
  * The settings of built-in apps, such as lines of policies. An input begins with the app's name.

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.fuzz.FuzzTarget;
 import io.vantage.model.DatapathId;
@@ -19,6 +18,7 @@ import io.vantage.server.api.schema.FieldError;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A document in YAML or JSON, imported into a cluster with one switch and no apps. */
 class ImportFuzzTest extends FuzzTarget {

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.cluster.PartitionId;
@@ -51,6 +48,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class CommandLineTest {
   private static TestApi api;
@@ -81,7 +80,7 @@ class CommandLineTest {
         "meters",
         "intents"
       })
-  void shouldPrintTablesAndJson(String command) throws JsonProcessingException {
+  void shouldPrintTablesAndJson(String command) {
     Run table = run(command);
     assertThat(table.code()).as(table.err()).isZero();
     assertThat(table.out().lines().findFirst().orElseThrow()).matches("[A-Z ()/]+");
@@ -273,7 +272,7 @@ class CommandLineTest {
   }
 
   @Test
-  void shouldAddAndRemoveARule() throws JsonProcessingException {
+  void shouldAddAndRemoveARule() {
     String[] key = {"1", "--priority", "200", "--match", "in_port=1,ip,ip_dst=10.0.0.9"};
 
     Run added = run("flow", List.of("add"), key, "--actions", "output=2", "--cookie", "0x1f");
@@ -491,7 +490,7 @@ class CommandLineTest {
   }
 
   @Test
-  void shouldLookAtTheMachine() throws JsonProcessingException {
+  void shouldLookAtTheMachine() {
     assertThat(Run.execute("doctor").out()).startsWith("CHECK").contains("Open vSwitch");
     assertThat(new JsonMapper().readTree(Run.execute("doctor", "--json").out()).get(0).get("thing"))
         .hasToString("\"Java\"");
@@ -586,7 +585,7 @@ class CommandLineTest {
   }
 
   @Test
-  void shouldShowWhereLeadersSitAndWhy() throws JsonProcessingException {
+  void shouldShowWhereLeadersSitAndWhy() {
     // Other tests transfer p1, and SEER would give that as its reason.
     api.submit(new SetConfiguration(ManualTransfers.key(PartitionId.data(1)), ""));
     await()
@@ -617,7 +616,7 @@ class CommandLineTest {
   }
 
   @Test
-  void shouldAddShowAndRemoveAnIntent() throws JsonProcessingException {
+  void shouldAddShowAndRemoveAnIntent() {
     Run add = run("intent", "add", "tv", "--from", "1/1", "--to", "2/1,2/2", "--match", "ip");
     assertThat(add.code()).as(add.err()).isZero();
     assertThat(add.out()).startsWith("intent tv stored");
@@ -627,14 +626,14 @@ class CommandLineTest {
     assertThat(run("intent", "show", "tv").out())
         .contains("tv: multi-point 0000000000000001/1 - ", "state: INSTALLING, app intents");
     JsonNode shown = new JsonMapper().readTree(run("intent", "show", "tv", "--json").out());
-    assertThat(shown.at("/match/eth_type").asText()).isEqualTo("0x0800");
+    assertThat(shown.at("/match/eth_type").asString()).isEqualTo("0x0800");
 
     assertThat(run("intent", "remove", "tv").out()).startsWith("removal committed (p");
     assertThat(run("intent", "show", "tv").code()).isEqualTo(ExitCode.NOT_FOUND);
   }
 
   @Test
-  void shouldWaitForAnIntentToBeInstalled() throws JsonProcessingException {
+  void shouldWaitForAnIntentToBeInstalled() {
     String[] add = {"--from", "1/1", "--to", "2/2", "--avoid-link", "1/2-2/1,2/3-1/3", "--wait"};
 
     CompletableFuture<Run> adding =
@@ -653,7 +652,7 @@ class CommandLineTest {
     assertThat(added.code()).as(added.err()).isZero();
     assertThat(added.out()).startsWith("intent far installed");
     assertThat(shown.path("avoidLinks")).hasSize(2);
-    assertThat(shown.at("/avoidLinks/0/to/dpid").asText()).isEqualTo(TestApi.S2.toString());
+    assertThat(shown.at("/avoidLinks/0/to/dpid").asString()).isEqualTo(TestApi.S2.toString());
     assertThat(failed.code()).isEqualTo(ExitCode.FAILED);
     assertThat(failed.err()).contains("intent far failed: ");
     assertThat(late.code()).isEqualTo(ExitCode.TIMEOUT);

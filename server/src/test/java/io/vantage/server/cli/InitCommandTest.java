@@ -2,9 +2,6 @@ package io.vantage.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.ReplicaServer;
@@ -21,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class InitCommandTest {
   @TempDir private Path directory;
@@ -56,12 +55,12 @@ class InitCommandTest {
   }
 
   @Test
-  void shouldOpenTheApiToOtherMachinesOnlyWhenToldSo() throws JsonProcessingException {
+  void shouldOpenTheApiToOtherMachinesOnlyWhenToldSo() {
     Run run =
         init("c1=192.0.2.1", "--remote-api", "--data", "my data", "--json", "--insecure-switches");
 
     JsonNode replica = new JsonMapper().readTree(run.out()).get(0);
-    ReplicaSettings settings = SettingsReader.read(Path.of(replica.path("file").asText()));
+    ReplicaSettings settings = SettingsReader.read(Path.of(replica.path("file").asString()));
     assertThat(settings.http().bind()).isEqualTo("0.0.0.0");
     assertThat(LocalCluster.credentialsFor("192.0.2.1").resolve("ca.crt"))
         .hasSameTextualContentAs(directory.resolve("ca.crt"));

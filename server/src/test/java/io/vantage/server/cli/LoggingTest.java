@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.core.status.Status;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.config.LoggingSetup;
 import io.vantage.server.config.ReplicaSettings.LoggingSettings;
@@ -27,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import tools.jackson.databind.json.JsonMapper;
 
 @Isolated // there is one log for the process
 class LoggingTest {
@@ -83,9 +83,9 @@ class LoggingTest {
 
     assertThat(lines()).hasSize(1);
     var json = new JsonMapper().readTree(lines().get(0));
-    assertThat(json.path("formattedMessage").asText()).isEqualTo("switch 1 said\nhello");
-    assertThat(json.path("level").asText()).isEqualTo("INFO");
-    assertThat(json.path("throwable").path("message").asText()).isEqualTo("why");
+    assertThat(json.path("formattedMessage").asString()).isEqualTo("switch 1 said\nhello");
+    assertThat(json.path("level").asString()).isEqualTo("INFO");
+    assertThat(json.path("throwable").path("message").asString()).isEqualTo("why");
   }
 
   @Test

@@ -46,7 +46,8 @@ class NameCommandsTest {
     assertThat(run("link list").out()).contains("core/uplink");
     assertThat(run("host list").out()).containsPattern("web .* core/eth1");
     assertThat(run("switch list --json").out()).contains("\"0000000000000001\"", "\"core\"");
-    assertThat(api.get("/api/v1/switches/core").path("id").asText()).isEqualTo("0000000000000001");
+    assertThat(api.get("/api/v1/switches/core").path("id").asString())
+        .isEqualTo("0000000000000001");
   }
 
   @Test
@@ -92,7 +93,7 @@ class NameCommandsTest {
 
     run("name remove host web");
 
-    assertThat(api.get("/api/v1/apps/acl/settings").path("rules").get(0).asText())
+    assertThat(api.get("/api/v1/apps/acl/settings").path("rules").get(0).asString())
         .isEqualTo("deny dst=web@00:00:00:00:00:0a");
   }
 
@@ -113,7 +114,7 @@ class NameCommandsTest {
         "{\"subnets\": [\"10.0.0.254/24\", \"fd00::fe/64\"]}");
     String path = "/api/v1/apps/" + app + "/settings";
     api.send("POST", path, "{\"%s\": [\"%s\"]}".formatted(setting, line));
-    assertThat(api.get(path).path(setting).path(0).asText()).isEqualTo(stored);
+    assertThat(api.get(path).path(setting).path(0).asString()).isEqualTo(stored);
   }
 
   @ParameterizedTest
@@ -133,7 +134,7 @@ class NameCommandsTest {
             1);
     api.submit(new NetworkCommand.UpdateHost(host));
 
-    assertThat(api.get("/api/v1/hosts/" + host.mac()).path("name").asText()).isEqualTo(name);
+    assertThat(api.get("/api/v1/hosts/" + host.mac()).path("name").asString()).isEqualTo(name);
   }
 
   @Test

@@ -82,7 +82,7 @@ class AccessTest {
 
   private String token(String name, String role, String more) {
     String body = "{\"name\": \"%s\", \"role\": \"%s\"%s}".formatted(name, role, more);
-    return api.send("POST", "/api/v1/tokens", body).body().path("token").asText();
+    return api.send("POST", "/api/v1/tokens", body).body().path("token").asString();
   }
 
   private Answer send(String token, String method, String path) {
@@ -94,7 +94,7 @@ class AccessTest {
     return send(token, "POST", "/api/v1/logins")
         .body()
         .path("url")
-        .asText()
+        .asString()
         .replaceFirst(".*#login=", "");
   }
 
@@ -119,7 +119,7 @@ class AccessTest {
     int checked = 0;
     for (var path : api.get("/api/v1/openapi.json").path("paths").properties()) {
       for (var operation : path.getValue().properties()) {
-        String id = operation.getValue().path("operationId").asText();
+        String id = operation.getValue().path("operationId").asString();
         String method = operation.getKey().toUpperCase(Locale.ROOT);
         String target =
             path.getKey()
@@ -132,7 +132,7 @@ class AccessTest {
             (method.equals("GET") && !id.equals("readCapture")) || CHANGES_FOR_VIEWERS.contains(id);
         int least =
             FOR_ANYONE.contains(id) ? 0 : FOR_ADMINISTRATORS.contains(id) ? 3 : reads ? 1 : 2;
-        assertThat(operation.getValue().at("/security/0/token/0").asText())
+        assertThat(operation.getValue().at("/security/0/token/0").asString())
             .as(id)
             .isEqualTo(least == 0 ? "" : ROLES.get(least - 1));
         for (int role = 0; role < tokens.size(); role++) {
@@ -239,7 +239,7 @@ class AccessTest {
   @Test
   void shouldEndTheLoginsAndStreamsOfARevokedToken() throws IOException {
     String secret = token("ann", "viewer", "");
-    String session = send(link(secret), "POST", "/api/v1/session").body().path("token").asText();
+    String session = send(link(secret), "POST", "/api/v1/session").body().path("token").asString();
     try (Socket events =
         connect("/api/v1/events", "Host: localhost\r\nAuthorization: Bearer " + session + "\r\n")) {
       assertThat(status(events)).isEqualTo(200);
@@ -294,7 +294,7 @@ class AccessTest {
             .toList();
 
     assertThat(tries).hasSize(1);
-    String session = tries.get(0).body().path("token").asText();
+    String session = tries.get(0).body().path("token").asString();
     assertThat(send(session, "GET", "/api/v1/switches").status()).isEqualTo(200);
     assertThat(send(session, "DELETE", "/api/v1/switches/1").status()).isEqualTo(403);
     assertThat(send(session, "DELETE", "/api/v1/session").status()).isEqualTo(200);
@@ -313,7 +313,7 @@ class AccessTest {
   @Test
   void shouldEndALoginThatARevocationHasMissed() {
     String secret = token("ann", "viewer", "");
-    String session = send(link(secret), "POST", "/api/v1/session").body().path("token").asText();
+    String session = send(link(secret), "POST", "/api/v1/session").body().path("token").asString();
     assertThat(send(session, "POST", "/api/v1/logins").status()).isEqualTo(409);
 
     api.submit(new NetworkCommand.RemoveConfiguration(Tokens.KEY_PREFIX + Tokens.hash(secret)));
@@ -366,7 +366,7 @@ class AccessTest {
         .extracting(it ->
             Stream.of("replica", "role", "from", "method", "path", "status", "body")
                 .filter(name -> it.has(name) || !name.equals("body"))
-                .map(name -> it.path(name).asText("-"))
+                .map(name -> it.path(name).asString("-"))
                 .collect(joining(" ")))
         .containsExactly(
             "r1 operator 127.0.0.1 PUT /api/v1/configuration/a 200 {\"value\": \"1\"}",

@@ -4,8 +4,6 @@ import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -36,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class ApiTest {
   private static final String FLOWS = "/api/v1/switches/1/flows";
@@ -60,14 +60,14 @@ class ApiTest {
   @Test
   void shouldShowSwitchesPortsLinksAndHosts() {
     JsonNode sw = api.get("/api/v1/switches").path("switches").get(0);
-    assertThat(sw.path("id").asText()).isEqualTo("0000000000000001");
-    assertThat(sw.path("partition").asText()).isEqualTo("p1");
-    assertThat(sw.path("master").asText()).isEqualTo("r1");
+    assertThat(sw.path("id").asString()).isEqualTo("0000000000000001");
+    assertThat(sw.path("partition").asString()).isEqualTo("p1");
+    assertThat(sw.path("master").asString()).isEqualTo("r1");
     assertThat(api.get("/api/v1/ports").path("ports")).hasSize(4);
     assertThat(api.get("/api/v1/switches/0x2/ports").path("ports")).hasSize(2);
     assertThat(api.get("/api/v1/links").path("links")).hasSize(2);
     JsonNode host = api.get("/api/v1/hosts").path("hosts").get(0);
-    assertThat(host.path("mac").asText()).isEqualTo("00:00:00:00:00:0a");
+    assertThat(host.path("mac").asString()).isEqualTo("00:00:00:00:00:0a");
     assertThat(host.path("location").path("port").asInt()).isEqualTo(1);
     assertThat(api.get("/api/v1/topology").path("switches")).hasSize(2);
   }
@@ -82,18 +82,18 @@ class ApiTest {
     await().until(() -> !records.update());
 
     assertThat(api.get("/api/v1/links").path("links")).isEmpty();
-    assertThat(api.get("/api/v1/links?all=true").findValuesAsText("up"))
+    assertThat(api.get("/api/v1/links?all=true").findValuesAsString("up"))
         .containsExactly("false", "false");
     assertThat(api.get("/api/v1/topology").path("failedLinks")).hasSize(2);
-    assertThat(api.get("/api/v1/alarms").findValuesAsText("kind")).containsOnlyOnce("link-down");
+    assertThat(api.get("/api/v1/alarms").findValuesAsString("kind")).containsOnlyOnce("link-down");
 
-    assertThat(api.get("/api/v1/alarms").findValuesAsText("since")).isNotEmpty();
+    assertThat(api.get("/api/v1/alarms").findValuesAsString("since")).isNotEmpty();
 
     String path = "/api/v1/switches/2/links/" + link.to().port();
     assertThat(api.send("DELETE", path, "").status()).isEqualTo(200);
 
     assertThat(api.get("/api/v1/links?all=true").path("links")).isEmpty();
-    assertThat(api.get("/api/v1/alarms").findValuesAsText("kind")).doesNotContain("link-down");
+    assertThat(api.get("/api/v1/alarms").findValuesAsString("kind")).doesNotContain("link-down");
     assertThat(api.send("DELETE", path, "").status()).isEqualTo(404);
   }
 
@@ -105,10 +105,10 @@ class ApiTest {
 
     assertThat(api.get("/api/v1/links").path("links")).isEmpty();
     assertThat(api.get("/api/v1/partitions/p2").path("switches").asInt()).isZero();
-    assertThat(api.send("GET", "/api/v1/switches/3", "").body().path("detail").asText())
+    assertThat(api.send("GET", "/api/v1/switches/3", "").body().path("detail").asString())
         .endsWith("Known: 0000000000000001");
     api.reachBy(List.of(), List.of("r2"), Optional.empty());
-    assertThat(api.get("/api/v1/alarms").path("alarms").findValuesAsText("dpid"))
+    assertThat(api.get("/api/v1/alarms").path("alarms").findValuesAsString("dpid"))
         .containsExactly("0000000000000001");
   }
 
@@ -116,9 +116,9 @@ class ApiTest {
   void shouldShowReplicasAndPartitions() {
     JsonNode cluster = api.get("/api/v1/cluster");
 
-    assertThat(cluster.path("replicas").get(0).path("id").asText()).isEqualTo("r1");
+    assertThat(cluster.path("replicas").get(0).path("id").asString()).isEqualTo("r1");
     assertThat(cluster.path("partitions")).hasSize(3);
-    assertThat(api.get("/api/v1/partitions/p1").path("leader").asText()).isEqualTo("r1");
+    assertThat(api.get("/api/v1/partitions/p1").path("leader").asString()).isEqualTo("r1");
   }
 
   @Test
@@ -126,15 +126,15 @@ class ApiTest {
     Answer answer = api.send("POST", FLOWS, RULE);
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    assertThat(answer.body().path("partition").asText()).isEqualTo("p1");
+    assertThat(answer.body().path("partition").asString()).isEqualTo("p1");
     long index = answer.body().path("index").asLong();
     JsonNode flow = api.get(FLOWS + "?minIndex=p1:" + index).path("flows").get(0);
     assertThat(flow.path("match").path("in_port").asInt()).isEqualTo(1);
-    assertThat(flow.path("match").path("eth_type").asText()).isEqualTo("0x0800");
-    assertThat(flow.path("actions").get(1).asText()).isEqualTo("output:2");
-    assertThat(flow.path("state").asText()).isEqualTo("PENDING_ADD");
-    assertThat(flow.path("cookie").asText()).isEqualTo("0x564100000000001f");
-    assertThat(flow.path("owner").asText()).isEqualTo("rest");
+    assertThat(flow.path("match").path("eth_type").asString()).isEqualTo("0x0800");
+    assertThat(flow.path("actions").get(1).asString()).isEqualTo("output:2");
+    assertThat(flow.path("state").asString()).isEqualTo("PENDING_ADD");
+    assertThat(flow.path("cookie").asString()).isEqualTo("0x564100000000001f");
+    assertThat(flow.path("owner").asString()).isEqualTo("rest");
   }
 
   @Test
@@ -180,7 +180,7 @@ class ApiTest {
     Answer answer = api.send("POST", FLOWS, RULE);
 
     assertThat(answer.status()).isEqualTo(503);
-    assertThat(answer.body().path("detail").asText()).isEqualTo("nothing was changed: " + why);
+    assertThat(answer.body().path("detail").asString()).isEqualTo("nothing was changed: " + why);
     assertThat(api.network.view().flow(key())).isEmpty();
     JsonNode alarm = api.get("/api/v1/alarms").path("alarms").get(0);
     assertThat(alarm).hasToString("{\"kind\":\"no-majority\",\"message\":\"" + why + "\"}");
@@ -213,7 +213,7 @@ class ApiTest {
             .replace("\"priority\"", "\"table\":44,\"priority\"");
 
     assertThat(api.send("POST", FLOWS, rule).body().path("warnings"))
-        .extracting(JsonNode::asText)
+        .extracting(JsonNode::asString)
         .containsExactly(
             "switch 0000000000000001 has no port 99",
             "switch 0000000000000001 has no group 5",
@@ -254,7 +254,7 @@ class ApiTest {
     api.send("POST", FLOWS, RULE.replace("output:2", "output:99"));
     api.report(key(), FlowState.ADDED, "");
 
-    assertThat(api.get(FLOWS).path("flows").get(0).path("reason").asText())
+    assertThat(api.get(FLOWS).path("flows").get(0).path("reason").asString())
         .isEqualTo("the switch has no port 99");
   }
 
@@ -273,9 +273,9 @@ class ApiTest {
     assertThat(kept).hasSize(1);
     assertThat(kept.get(0).path("packets").asInt()).isEqualTo(3);
     JsonNode all = api.get(FLOWS + "?all=true").path("flows");
-    assertThat(all).extracting(flow -> flow.path("owner").asText()).containsExactly("rest", "");
+    assertThat(all).extracting(flow -> flow.path("owner").asString()).containsExactly("rest", "");
     assertThat(all.get(1).path("packets").asInt()).isEqualTo(5);
-    assertThat(all.get(1).path("cookie").asText()).isEqualTo("0x0");
+    assertThat(all.get(1).path("cookie").asString()).isEqualTo("0x0");
     assertThat(all)
         .extracting(flow -> flow.path("foreign").asBoolean())
         .containsExactly(false, true);
@@ -289,7 +289,7 @@ class ApiTest {
     api.onSwitches.put(TestApi.S1, List.of(new FlowCounters(alike, 5, 300, 1, unknown, List.of())));
 
     assertThat(api.get(FLOWS + "?all=true").path("flows"))
-        .extracting(flow -> flow.path("packets").asText() + flow.path("unknownFields"))
+        .extracting(flow -> flow.path("packets").asString() + flow.path("unknownFields"))
         .containsExactly("", "5[\"field 0 of OXM class 1\"]");
   }
 
@@ -311,7 +311,7 @@ class ApiTest {
 
     api.report(key, FlowState.ADDED, "");
 
-    assertThat(answer.join().body().path("state").asText()).isEqualTo("ADDED");
+    assertThat(answer.join().body().path("state").asString()).isEqualTo("ADDED");
   }
 
   @Test
@@ -325,7 +325,7 @@ class ApiTest {
     api.report(key, FlowState.FAILED, "OFPET_BAD_ACTION/OFPBAC_BAD_OUT_GROUP");
 
     assertThat(answer.join().status()).isEqualTo(409);
-    assertThat(answer.join().body().path("detail").asText())
+    assertThat(answer.join().body().path("detail").asString())
         .contains(
             "the switch has no port 99 and no group 5 (OFPET_BAD_ACTION/OFPBAC_BAD_OUT_GROUP). It stays")
         .contains("vantage flow remove 0000000000000001 --priority 200 --match 'ip,in_port=1,");
@@ -371,7 +371,7 @@ class ApiTest {
 
     assertThat(listed.path("id").asLong()).isEqualTo(2_147_483_649L);
     assertThat(api.get(path)).isEqualTo(((ObjectNode) listed).without("readAt"));
-    assertThat(listed.path("buckets").findValuesAsText("weight")).containsExactly("1", "3");
+    assertThat(listed.path("buckets").findValuesAsString("weight")).containsExactly("1", "3");
   }
 
   @Test
@@ -387,7 +387,7 @@ class ApiTest {
     assertThat(group.status()).as(group.toString()).isEqualTo(200);
     JsonNode shown = api.get("/api/v1/groups").path("groups").get(0);
     assertThat(shown.path("id").asInt()).isEqualTo(7);
-    assertThat(shown.path("type").asText()).isEqualTo("fast-failover");
+    assertThat(shown.path("type").asString()).isEqualTo("fast-failover");
     assertThat(shown.path("buckets").get(1).path("watchPort").asInt()).isEqualTo(2);
     assertThat(api.send("DELETE", "/api/v1/switches/1/groups/7", "").status()).isEqualTo(200);
 
@@ -429,7 +429,7 @@ class ApiTest {
 
     Answer there = api.send("POST", "/api/v1/partitions/p1/leader", "{\"replica\":\"r1\"}");
 
-    assertThat(there.body().path("outcome").asText()).isEqualTo("already-there");
+    assertThat(there.body().path("outcome").asString()).isEqualTo("already-there");
     assertThat(there.body().path("pinnedSeconds").asInt()).isEqualTo(600);
   }
 
@@ -445,7 +445,7 @@ class ApiTest {
 
   private void choose(String strategy) {
     api.send("PUT", "/api/v1/seer/strategy", "{\"strategy\":\"" + strategy + "\"}");
-    await().until(() -> api.get("/api/v1/seer").path("strategy").asText().equals(strategy));
+    await().until(() -> api.get("/api/v1/seer").path("strategy").asString().equals(strategy));
   }
 
   /** This replica learns of the drain only when it catches up. */
@@ -456,7 +456,7 @@ class ApiTest {
     Answer answer = api.send("POST", "/api/v1/partitions/p1/leader", "{\"replica\":\"r1\"}");
 
     assertThat(answer.status()).isEqualTo(409);
-    assertThat(answer.body().path("detail").asText()).startsWith("r1 is drained");
+    assertThat(answer.body().path("detail").asString()).startsWith("r1 is drained");
   }
 
   /** The leader has moved, although SEER may move it again. */
@@ -479,28 +479,28 @@ class ApiTest {
     Answer answer = api.send("PUT", "/api/v1/switches/1/partition", "{\"partition\":\"p2\"}");
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    assertThat(answer.body().path("outcome").asText()).isEqualTo("moved");
-    assertThat(answer.body().path("from").asText()).isEqualTo("p1");
+    assertThat(answer.body().path("outcome").asString()).isEqualTo("moved");
+    assertThat(answer.body().path("from").asString()).isEqualTo("p1");
     assertThat(answer.body().path("pauseMs").asDouble()).isPositive();
-    assertThat(api.get("/api/v1/switches/1").path("partition").asText()).isEqualTo("p2");
+    assertThat(api.get("/api/v1/switches/1").path("partition").asString()).isEqualTo("p2");
     assertThat(api.get(FLOWS).path("flows")).hasSize(1);
     Answer next = api.send("POST", FLOWS, RULE.replace("200", "201"));
-    assertThat(next.body().path("partition").asText()).isEqualTo("p2");
+    assertThat(next.body().path("partition").asString()).isEqualTo("p2");
     Answer again = api.send("PUT", "/api/v1/switches/1/partition", "{\"partition\":\"p2\"}");
-    assertThat(again.body().path("outcome").asText()).isEqualTo("already-there");
+    assertThat(again.body().path("outcome").asString()).isEqualTo("already-there");
   }
 
   @Test
   void shouldSayWhyASwitchCannotBeMoved() {
     String path = "/api/v1/switches/1/partition";
 
-    assertThat(api.send("PUT", path, "{}").body().path("detail").asText()).contains("partition");
+    assertThat(api.send("PUT", path, "{}").body().path("detail").asString()).contains("partition");
     Answer unknown = api.send("PUT", path, "{\"partition\":\"p9\"}");
     assertThat(unknown.status()).isEqualTo(404);
-    assertThat(unknown.body().path("detail").asText()).contains("Known: system, p1, p2");
+    assertThat(unknown.body().path("detail").asString()).contains("Known: system, p1, p2");
     Answer system = api.send("PUT", path, "{\"partition\":\"system\"}");
     assertThat(system.status()).isEqualTo(409);
-    assertThat(system.body().path("detail").asText()).contains("cannot belong to");
+    assertThat(system.body().path("detail").asString()).contains("cannot belong to");
     assertThat(api.send("PUT", "/api/v1/switches/77/partition", "{\"partition\":\"p2\"}").status())
         .isEqualTo(404);
   }
@@ -515,7 +515,7 @@ class ApiTest {
     assertThat(answer.status()).isEqualTo(503);
     assertThat(api.send("HEAD", "/health", "").status()).isEqualTo(503);
     assertThat(answer.body().path("ready").asBoolean()).isFalse();
-    assertThat(answer.body().path("reasons").get(0).asText()).contains("p1");
+    assertThat(answer.body().path("reasons").get(0).asString()).contains("p1");
   }
 
   @Test
@@ -545,7 +545,7 @@ class ApiTest {
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.body().path("rules").asInt()).isEqualTo(2);
     for (JsonNode commit : answer.body().path("commits")) {
-      String index = commit.path("partition").asText() + ":" + commit.path("index").asText();
+      String index = commit.path("partition").asString() + ":" + commit.path("index").asString();
       assertThat(api.get("/api/v1/flows?minIndex=" + index).path("flows")).isNotEmpty();
     }
     assertThat(api.get("/api/v1/switches/1/flows").path("flows")).hasSize(1);
@@ -565,7 +565,7 @@ class ApiTest {
             """);
 
     assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.body().path("errors").findValuesAsText("field"))
+    assertThat(answer.body().path("errors").findValuesAsString("field"))
         .containsExactly("[1].dpid", "[2].dpid");
     assertThat(api.get("/api/v1/flows").path("flows")).isEmpty();
   }

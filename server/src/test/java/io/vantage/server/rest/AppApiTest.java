@@ -3,7 +3,6 @@ package io.vantage.server.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.net.InetAddresses;
 import io.vantage.kit.AppJars;
 import io.vantage.model.ConnectPoint;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 class AppApiTest {
   private static final String NOTHING = "";
@@ -56,8 +56,8 @@ class AppApiTest {
   private void awaitState(String app, String state, String version) {
     await()
         .untilAsserted(() -> {
-          assertThat(here(app).path("state").asText()).isEqualTo(state);
-          assertThat(here(app).path("version").asText()).isEqualTo(version);
+          assertThat(here(app).path("state").asString()).isEqualTo(state);
+          assertThat(here(app).path("version").asString()).isEqualTo(version);
         });
   }
 
@@ -65,7 +65,7 @@ class AppApiTest {
   void shouldInstallStopStartUpgradeAndRemoveAnApp() {
     Answer installed = install(AppJars.app("mine", "1.0", RULE));
     assertThat(installed.status()).as(installed.toString()).isEqualTo(200);
-    assertThat(installed.body().path("name").asText()).isEqualTo("mine");
+    assertThat(installed.body().path("name").asString()).isEqualTo("mine");
     awaitState("mine", "running", "1.0");
     await().until(() -> api.get("/api/v1/flows").path("flows").size() == 1);
 
@@ -82,7 +82,7 @@ class AppApiTest {
     await().until(() -> api.send("GET", "/api/v1/apps/mine", "").status() == 404);
     assertThat(api.get("/api/v1/flows").path("flows"))
         .as("its rules go with it")
-        .allMatch(rule -> rule.path("state").asText().equals("PENDING_REMOVE"));
+        .allMatch(rule -> rule.path("state").asString().equals("PENDING_REMOVE"));
   }
 
   @Test
@@ -100,7 +100,7 @@ class AppApiTest {
     await().until(() -> api.get("/api/v1/seer").toString().contains("my reason"));
 
     api.send("DELETE", "/api/v1/apps/mine", "");
-    assertThat(api.get("/api/v1/seer").path("strategy").asText()).isEqualTo("native");
+    assertThat(api.get("/api/v1/seer").path("strategy").asString()).isEqualTo("native");
   }
 
   private Answer choose(String strategy) {
@@ -112,9 +112,9 @@ class AppApiTest {
     JsonNode apps = api.get("/api/v1/apps").path("apps");
     assertThat(apps)
         .anyMatch(app ->
-            app.path("name").asText().equals("forwarding")
+            app.path("name").asString().equals("forwarding")
                 && app.path("builtIn").asBoolean()
-                && app.path("desiredState").asText().equals("stopped"));
+                && app.path("desiredState").asString().equals("stopped"));
     assertThat(api.send("DELETE", "/api/v1/apps/forwarding", "").status()).isEqualTo(409);
     api.send("PUT", "/api/v1/apps/forwarding/state", "{\"state\":\"running\"}");
     awaitState("forwarding", "running", "");
@@ -195,8 +195,8 @@ class AppApiTest {
     Answer answer = install(jar);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
     JsonNode error = answer.body().path("errors").path(0);
-    assertThat(error.path("field").asText()).isEqualTo("body");
-    assertThat(error.path("rule").asText()).contains(reason);
+    assertThat(error.path("field").asString()).isEqualTo("body");
+    assertThat(error.path("rule").asString()).contains(reason);
   }
 
   @Test
@@ -204,8 +204,9 @@ class AppApiTest {
     install(AppJars.app("mine", "1.0", RULE));
     await().until(() -> !api.get("/api/v1/apps/mine").path("onTrial").asBoolean());
     install(AppJars.app("mine", "2.0", "throw new IllegalStateException(\"no luck\");"));
-    await().until(() -> api.get("/api/v1/apps/mine").path("refusal").asText().contains("no luck"));
-    assertThat(api.get("/api/v1/apps/mine").path("version").asText()).isEqualTo("1.0");
+    await()
+        .until(() -> api.get("/api/v1/apps/mine").path("refusal").asString().contains("no luck"));
+    assertThat(api.get("/api/v1/apps/mine").path("version").asString()).isEqualTo("1.0");
     awaitState("mine", "running", "1.0");
 
     install(AppJars.app("mine", "3.0", NOTHING));
@@ -225,8 +226,8 @@ class AppApiTest {
     await().until(() -> here("mine").path("failures").asInt() > 1);
 
     JsonNode last = here("mine").path("lastFailure");
-    assertThat(last.path("error").asText()).endsWith("IllegalStateException: no luck");
-    assertThat(last.path("frame").asText()).matches("test.Mine.*\\(Mine.java:\\d+\\)");
+    assertThat(last.path("error").asString()).endsWith("IllegalStateException: no luck");
+    assertThat(last.path("frame").asString()).matches("test.Mine.*\\(Mine.java:\\d+\\)");
   }
 
   @Test
@@ -239,7 +240,7 @@ class AppApiTest {
                 + " catch (ClassNotFoundException e) {"
                 + " throw new IllegalStateException(\"hidden\"); }"));
     awaitState("mine", "failed", "");
-    assertThat(here("mine").path("reason").asText()).contains("hidden");
+    assertThat(here("mine").path("reason").asString()).contains("hidden");
   }
 
   @Test
@@ -301,7 +302,7 @@ class AppApiTest {
     assertThat(api.send("PUT", path, "{}").status()).isEqualTo(200);
     Answer again = api.send("PUT", path, service);
     assertThat(again.status()).isEqualTo(400);
-    assertThat(again.body().path("detail").asText()).contains("has this address");
+    assertThat(again.body().path("detail").asString()).contains("has this address");
   }
 
   @Test
@@ -325,7 +326,7 @@ class AppApiTest {
   private List<String> warnings(String app, String settings) {
     Answer answer = api.send("POST", "/api/v1/apps/" + app + "/settings", settings);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    return answer.body().findValue("warnings").valueStream().map(JsonNode::asText).toList();
+    return answer.body().findValue("warnings").valueStream().map(JsonNode::asString).toList();
   }
 
   @Test
@@ -392,7 +393,7 @@ class AppApiTest {
             "record Less(int priority) {} context.configure(new Less(1), s -> {});"));
     awaitState("mine", "running", "2.0");
 
-    assertThat(here("mine").path("lastFailure").path("error").asText()).contains("mode");
+    assertThat(here("mine").path("lastFailure").path("error").asString()).contains("mode");
     assertThat(api.get(path)).hasToString("{\"priority\":20}");
     assertThat(api.send("PUT", path, "{\"priority\":21}").status()).isEqualTo(200);
   }
@@ -400,14 +401,14 @@ class AppApiTest {
   private void wrongSettings(String settings, String rule) {
     Answer answer = api.send("PUT", "/api/v1/apps/mine/settings", settings);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
-    assertThat(answer.body().path("detail").asText()).contains(rule);
+    assertThat(answer.body().path("detail").asString()).contains(rule);
   }
 
   @Test
   void shouldRefuseWhatIsNoState() {
     Answer answer = api.send("PUT", "/api/v1/apps/forwarding/state", "{\"state\":\"flying\"}");
     assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.body().path("errors").path(0).path("field").asText()).isEqualTo("state");
+    assertThat(answer.body().path("errors").path(0).path("field").asString()).isEqualTo("state");
     assertThat(api.send("PUT", "/api/v1/apps/none/state", "{\"state\":\"running\"}").status())
         .isEqualTo(404);
     assertThat(api.send("PUT", "/api/v1/apps/proxy-arp/settings", "{}").status())
@@ -433,7 +434,7 @@ class AppApiTest {
     String s1 = "/api/v1/switches/" + TestApi.S1;
     assertThat(api.send("PUT", "/api/v1/apps/acl/state", "{\"state\":\"running\"}").status())
         .isEqualTo(200);
-    await().until(() -> here("acl").path("state").asText().equals("running"));
+    await().until(() -> here("acl").path("state").asString().equals("running"));
     Supplier<Stream<Answer>> changes =
         () ->
             Stream.of(

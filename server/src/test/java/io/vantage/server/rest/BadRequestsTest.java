@@ -146,7 +146,7 @@ class BadRequestsTest {
     assertThat(answer.body().path("status").asInt()).isEqualTo(status);
     String errors =
         StreamSupport.stream(answer.body().path("errors").spliterator(), false)
-            .map(error -> error.path("field").asText() + ": " + error.path("rule").asText())
+            .map(error -> error.path("field").asString() + ": " + error.path("rule").asString())
             .collect(Collectors.joining("\n"));
     assertThat(errors).contains(field + ": ").contains(rule).doesNotContain("[Source");
   }
@@ -188,15 +188,15 @@ class BadRequestsTest {
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(404);
     assertThat(answer.type()).isEqualTo("application/problem+json");
-    assertThat(answer.body().path("detail").asText()).contains(detail);
+    assertThat(answer.body().path("detail").asString()).contains(detail);
   }
 
   @Test
   void shouldNameThePathWhoseStartIsMissing() {
     Answer answer = api.send("GET", "/switches", "");
 
-    assertThat(answer.body().path("title").asText()).isEqualTo("Not Found");
-    assertThat(answer.body().path("detail").asText()).endsWith("Did you mean /api/v1/switches?");
+    assertThat(answer.body().path("title").asString()).isEqualTo("Not Found");
+    assertThat(answer.body().path("detail").asString()).endsWith("Did you mean /api/v1/switches?");
   }
 
   @Test
@@ -204,7 +204,7 @@ class BadRequestsTest {
     Answer answer = api.send("PUT", "/api/v1/switches", "{}");
 
     assertThat(answer.status()).isEqualTo(405);
-    assertThat(answer.body().path("detail").asText())
+    assertThat(answer.body().path("detail").asString())
         .isEqualTo("PUT is not possible at /api/v1/switches. Possible: GET, HEAD");
   }
 
@@ -220,7 +220,7 @@ class BadRequestsTest {
     Answer answer = api.send("DELETE", "/api/v1/switches/1", "");
 
     assertThat(answer.status()).isEqualTo(409);
-    assertThat(answer.body().path("detail").asText()).contains("connected");
+    assertThat(answer.body().path("detail").asString()).contains("connected");
   }
 
   @Test
@@ -236,7 +236,7 @@ class BadRequestsTest {
     Answer answer = api.send("GET", "/api/v1/flows?limit=0&offset=x&state=odd&zzz=1", "");
 
     assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.body().path("errors").findValuesAsText("field"))
+    assertThat(answer.body().path("errors").findValuesAsString("field"))
         .containsExactlyInAnyOrder("zzz", "state", "limit", "offset");
   }
 
@@ -251,6 +251,6 @@ class BadRequestsTest {
             Map.of("Content-Type", type));
 
     assertThat(answer.status()).isEqualTo(415);
-    assertThat(answer.body().path("detail").asText()).contains("application/json");
+    assertThat(answer.body().path("detail").asString()).contains("application/json");
   }
 }

@@ -91,7 +91,8 @@ class ConditionalRequestsTest {
     Answer answer = put(GROUP, "{\"type\":\"all\"}", ifMatch(tag));
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
-    assertThat(answer.body().path("errors").findValuesAsText("field")).containsExactly("If-Match");
+    assertThat(answer.body().path("errors").findValuesAsString("field"))
+        .containsExactly("If-Match");
   }
 
   @ParameterizedTest
@@ -137,22 +138,22 @@ class ConditionalRequestsTest {
     assertThat(api.send("GET", hidden, "").status()).isEqualTo(404);
     Answer answer = put(hidden, "{\"value\":\"known\"}", Map.of());
     assertThat(answer.status()).isEqualTo(409);
-    assertThat(answer.body().path("detail").asText()).contains("cluster.secret is internal");
+    assertThat(answer.body().path("detail").asString()).contains("cluster.secret is internal");
     assertThat(api.send("DELETE", hidden, "").status()).isEqualTo(409);
     assertThat(api.network.view().configuration()).containsEntry(TestApi.HIDDEN_KEY, "s3cret");
   }
 
   @Test
   void shouldShowSetAndRemoveConfiguration() {
-    assertThat(api.get(VALUE).path("value").asText()).isEqualTo("first");
-    assertThat(api.get("/api/v1/configuration").path("configuration").findValuesAsText("key"))
+    assertThat(api.get(VALUE).path("value").asString()).isEqualTo("first");
+    assertThat(api.get("/api/v1/configuration").path("configuration").findValuesAsString("key"))
         .containsExactly("site.mode");
     assertThat(api.send("DELETE", VALUE, "").status()).isEqualTo(200);
     assertThat(api.send("DELETE", VALUE, "").status()).isEqualTo(404);
 
     Answer answer = put("/api/v1/configuration/seer.strategy", "{\"value\":\"off\"}", Map.of());
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    await().until(() -> api.get("/api/v1/seer").path("strategy").asText().equals("off"));
+    await().until(() -> api.get("/api/v1/seer").path("strategy").asString().equals("off"));
     Answer wrong = put("/api/v1/configuration/seer.strategy", "{\"value\":\"of\"}", Map.of());
     assertThat(wrong.status()).isEqualTo(400);
     assertThat(wrong.body().toString()).contains("Did you mean off?");

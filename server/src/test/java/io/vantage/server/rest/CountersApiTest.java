@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.network.CounterApi.CountersResponse;
 import io.vantage.server.api.network.CounterCsv;
@@ -20,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Switch 1 receives 1 MB at port 1 between two reads; switch 2 never answers. */
 class CountersApiTest {
@@ -34,7 +34,7 @@ class CountersApiTest {
   void shouldReturnPortsAndLinksAndNameSilentSwitches() {
     JsonNode all = API.get("/api/v1/counters");
 
-    assertThat(all.path("counters").findValuesAsText("name")).containsExactly("eth1", "eth2");
+    assertThat(all.path("counters").findValuesAsString("name")).containsExactly("eth1", "eth2");
     assertThat(all.at("/counters/0").has("peer")).isFalse();
     assertThat(all.at("/counters/0").has("sentBitsPerSecond")).isFalse();
     assertThat(all.at("/counters/1/peer"))
@@ -44,7 +44,7 @@ class CountersApiTest {
 
   @Test
   void shouldExportCsv() throws IOException {
-    assertThat(API.get("/api/v1/counters.csv").asText())
+    assertThat(API.get("/api/v1/counters.csv").asString())
         .startsWith("time,dpid,port,name,speedKbps,peerDpid,peerPort,receivedPackets,")
         .endsWith("Z,0000000000000001,2,eth2,10000000,0000000000000002,1,0,0,,,0,0,,,,\n")
         .hasLineCount(3);

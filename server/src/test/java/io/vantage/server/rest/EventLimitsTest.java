@@ -59,7 +59,7 @@ class EventLimitsTest {
     Answer refused = api.send("GET", "/api/v1/events", "");
     assertThat(refused.status()).isEqualTo(503);
     assertThat(refused.type()).isEqualTo("application/problem+json");
-    assertThat(refused.body().path("detail").asText()).contains("100 subscribers");
+    assertThat(refused.body().path("detail").asString()).contains("100 subscribers");
 
     taps.get(0).close();
     await().until(() -> api.subscribers() == SUBSCRIBERS - 1);
@@ -186,8 +186,8 @@ class EventLimitsTest {
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
     assertThat(answer.type()).isEqualTo("application/problem+json");
-    assertThat(answer.body().path("errors").get(0).path("field").asText()).isEqualTo(field);
-    assertThat(answer.body().path("errors").get(0).path("rule").asText()).contains(rule);
+    assertThat(answer.body().path("errors").get(0).path("field").asString()).isEqualTo(field);
+    assertThat(answer.body().path("errors").get(0).path("rule").asString()).contains(rule);
     assertThat(api.subscribers()).isZero();
   }
 

@@ -2,8 +2,6 @@ package io.vantage.server.rest;
 
 import static io.vantage.Timeouts.TIMEOUT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.server.client.ClientCredentials;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,6 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Subscribes to the events of a replica, and collects them on its own thread. */
 final class EventTap implements AutoCloseable {
@@ -30,7 +30,7 @@ final class EventTap implements AutoCloseable {
   /** A received event, with the stream's ID after it. */
   record Received(String type, String id, JsonNode data) {
     String partition() {
-      return data.path("partition").asText();
+      return data.path("partition").asString();
     }
 
     boolean hasPlace() {

@@ -4,8 +4,6 @@ import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
@@ -31,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class EventsApiTest {
   private static final PartitionId P1 = PartitionId.data(1);
@@ -73,15 +73,15 @@ class EventsApiTest {
     await().untilAsserted(() -> assertThat(types(tap)).contains("link-changed", "meter-changed"));
     Received flow = first(tap, "flow-changed");
     JsonNode shown = api.get("/api/v1/switches/1/flows").path("flows").get(0);
-    assertThat(flow.data().path("change").asText()).isEqualTo("put");
+    assertThat(flow.data().path("change").asString()).isEqualTo("put");
     assertThat(flow.data().path("flow")).isEqualTo(shown);
     JsonNode group = first(tap, "group-changed").data().path("group");
     assertThat(group).isEqualTo(firstWithoutCounters("groups"));
     JsonNode meter = first(tap, "meter-changed").data();
-    assertThat(meter.path("partition").asText()).isEqualTo("p2");
+    assertThat(meter.path("partition").asString()).isEqualTo("p2");
     assertThat(meter.path("meter")).isEqualTo(firstWithoutCounters("meters"));
     Received link = first(tap, "link-changed");
-    assertThat(link.data().path("change").asText()).isEqualTo("removed");
+    assertThat(link.data().path("change").asString()).isEqualTo("removed");
     assertThat(link.data().path("link").path("to").path("port").asInt()).isEqualTo(1);
   }
 
@@ -162,8 +162,8 @@ class EventsApiTest {
     List<Received> told = tap.await(1 + KEPT);
     JsonNode gap = told.get(0).data();
     assertThat(told.get(0).type()).isEqualTo("gap");
-    assertThat(gap.path("partition").asText()).isEqualTo("p1");
-    assertThat(gap.path("reason").asText()).isEqualTo("dropped");
+    assertThat(gap.path("partition").asString()).isEqualTo("p1");
+    assertThat(gap.path("reason").asString()).isEqualTo("dropped");
     assertThat(gap.path("from").asLong()).isEqualTo(told.get(1).data().path("index").asLong());
     assertThat(priorities(told)).isEqualTo(IntStream.rangeClosed(51, KEPT + 50).boxed().toList());
     EventTap again = tap("?partition=p1", told.get(0).id());
@@ -182,7 +182,7 @@ class EventsApiTest {
 
     List<Received> told = live.await(4);
     assertThat(told.get(0).type()).isEqualTo("gap");
-    assertThat(told.get(0).data().path("reason").asText()).isEqualTo("restored");
+    assertThat(told.get(0).data().path("reason").asString()).isEqualTo("restored");
     assertThat(priorities(told)).containsExactly(1, 2, 3);
   }
 
@@ -207,7 +207,7 @@ class EventsApiTest {
     api.submit(new UpdateHost(new Host(host.mac(), host.vlan(), host.addresses(), place, 2_000)));
 
     JsonNode told = left.await(1).get(0).data();
-    assertThat(told.at("/host/location/dpid").asText()).isEqualTo(third.toString());
+    assertThat(told.at("/host/location/dpid").asString()).isEqualTo(third.toString());
   }
 
   @Test
@@ -250,7 +250,7 @@ class EventsApiTest {
     List<Received> told = tap.await(2);
     assertThat(types(told)).containsOnly("leadership-changed");
     assertThat(told.get(0).data().path("leader").isNull()).isTrue();
-    assertThat(told.get(1).data().path("leader").asText()).isEqualTo("r2");
+    assertThat(told.get(1).data().path("leader").asString()).isEqualTo("r2");
     assertThat(told.get(1).data().path("term").asLong()).isEqualTo(3);
     assertThat(told.get(1).hasPlace()).isFalse();
     assertThat(told.get(1).id()).isEqualTo(tap.id());

@@ -2,9 +2,6 @@ package io.vantage.server.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentStatus;
@@ -29,6 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 class IntentApiTest {
   private static final String PAIR =
@@ -50,8 +50,8 @@ class IntentApiTest {
   @Test
   void shouldStoreAnIntentOnceHoweverOftenItIsSent() {
     JsonNode first = put("web", PAIR);
-    assertThat(first.path("state").asText()).isEqualTo("INSTALLING");
-    assertThat(first.path("reason").asText()).startsWith("app intents is not running");
+    assertThat(first.path("state").asString()).isEqualTo("INSTALLING");
+    assertThat(first.path("reason").asString()).startsWith("app intents is not running");
     long applied = applied();
 
     assertThat(put("web", PAIR)).isEqualTo(first);
@@ -59,7 +59,7 @@ class IntentApiTest {
 
     JsonNode changed = put("web", PAIR.replace("0b", "0c"));
     assertThat(changed.path("number")).isEqualTo(first.path("number"));
-    assertThat(changed.path("b").asText()).isEqualTo("00:00:00:00:00:0c");
+    assertThat(changed.path("b").asString()).isEqualTo("00:00:00:00:00:0c");
     assertThat(put("mail", PAIR).path("number")).isNotEqualTo(first.path("number"));
     assertThat(api.get("/api/v1/intents").path("total").asInt()).isEqualTo(2);
   }
@@ -68,7 +68,7 @@ class IntentApiTest {
   void shouldKnowAHostByItsIpAddress() {
     JsonNode stored =
         put("web", "{\"type\":\"host-to-host\",\"a\":\"127.0.0.1\",\"b\":\"00:00:00:00:00:0b\"}");
-    assertThat(stored.path("a").asText()).isEqualTo("00:00:00:00:00:0a");
+    assertThat(stored.path("a").asString()).isEqualTo("00:00:00:00:00:0a");
     assertThat(stored.path("vlan").asInt()).isZero();
   }
 
@@ -87,8 +87,8 @@ class IntentApiTest {
     Answer answer = api.send("PUT", "/api/v1/intents/one", hosts);
 
     assertThat(answer.status()).as("%s", answer).isEqualTo(400);
-    assertThat(answer.body().at("/errors/0/field").asText()).isEqualTo("b");
-    assertThat(answer.body().at("/errors/0/rule").asText()).contains("VLAN 0");
+    assertThat(answer.body().at("/errors/0/field").asString()).isEqualTo("b");
+    assertThat(answer.body().at("/errors/0/rule").asString()).contains("VLAN 0");
   }
 
   private long applied() {
@@ -99,8 +99,8 @@ class IntentApiTest {
   void shouldNameAnIntentByItsNumberIfNobodyElseDoes() {
     Answer answer = api.send("POST", "/api/v1/intents", PAIR);
 
-    String id = answer.body().path("id").asText();
-    assertThat(id).isEqualTo(answer.body().path("number").asText());
+    String id = answer.body().path("id").asString();
+    assertThat(id).isEqualTo(answer.body().path("number").asString());
     assertThat(api.get("/api/v1/intents/" + id)).isEqualTo(answer.body());
   }
 
@@ -128,8 +128,8 @@ class IntentApiTest {
     Answer added = api.send("POST", "/api/v1/intents", PAIR.replace("0b", "0c"));
 
     assertThat(added.status()).as("%s", added).isEqualTo(200);
-    assertThat(added.body().path("id").asText()).isEqualTo("3");
-    assertThat(api.get("/api/v1/intents/1").path("b").asText()).isEqualTo("00:00:00:00:00:0b");
+    assertThat(added.body().path("id").asString()).isEqualTo("3");
+    assertThat(api.get("/api/v1/intents/1").path("b").asString()).isEqualTo("00:00:00:00:00:0b");
   }
 
   @Test
@@ -151,11 +151,11 @@ class IntentApiTest {
 
     assertThat(api.get("/api/v1/intents").path("total").asInt()).isEqualTo(2);
     JsonNode shown = api.get("/api/v1/intents/web");
-    assertThat(shown.path("state").asText()).isEqualTo("FAILED");
-    assertThat(shown.path("reason").asText()).contains("tunnel").endsWith("replace or delete it");
+    assertThat(shown.path("state").asString()).isEqualTo("FAILED");
+    assertThat(shown.path("reason").asString()).contains("tunnel").endsWith("replace or delete it");
     Answer export = api.send("GET", "/api/v1/export", "");
     assertThat(export.status()).isEqualTo(409);
-    assertThat(export.body().path("detail").asText()).contains("intent web", "tunnel");
+    assertThat(export.body().path("detail").asString()).contains("intent web", "tunnel");
     assertThat(api.send("DELETE", "/api/v1/intents/web", "").status()).isEqualTo(200);
     put("web", PAIR);
   }
@@ -229,8 +229,8 @@ class IntentApiTest {
 
     assertThat(answer.status()).isEqualTo(400);
     JsonNode error = answer.body().path("errors").path(0);
-    assertThat(error.path("field").asText()).isEqualTo(field);
-    assertThat(error.path("rule").asText()).contains(rule);
+    assertThat(error.path("field").asString()).isEqualTo(field);
+    assertThat(error.path("rule").asString()).contains(rule);
     assertThat(api.get("/api/v1/intents").path("total").asInt()).isZero();
   }
 

@@ -2,7 +2,6 @@ package io.vantage.server.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -16,6 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Filters, pages, single hosts and paths. */
 class ListsTest {
@@ -91,7 +91,7 @@ class ListsTest {
     assertThat(priorities("?owner=a&limit=1&offset=1")).containsExactly(1);
     assertThat(api.get(FLOWS + "?owner=a&limit=1").path("total").asInt()).isEqualTo(3);
     JsonNode switches = api.get("/api/v1/switches?limit=1&offset=1");
-    assertThat(switches.path("switches").get(0).path("id").asText()).endsWith("2");
+    assertThat(switches.path("switches").get(0).path("id").asString()).endsWith("2");
     assertThat(switches.path("total").asInt()).isEqualTo(2);
   }
 
@@ -101,7 +101,7 @@ class ListsTest {
     assertThat(api.get("/api/v1/links?dpid=2").path("total").asInt()).isEqualTo(2);
     assertThat(api.get("/api/v1/switches/1/links").path("total").asInt()).isEqualTo(2);
     assertThat(api.get("/api/v1/hosts?dpid=2").path("total").asInt()).isEqualTo(2);
-    assertThat(api.get("/api/v1/switches/1/hosts").path("hosts").findValuesAsText("mac"))
+    assertThat(api.get("/api/v1/switches/1/hosts").path("hosts").findValuesAsString("mac"))
         .containsExactly("00:00:00:00:00:0a", "00:00:00:00:00:0c");
     assertThat(api.get("/api/v1/groups?dpid=1").path("total").asInt()).isEqualTo(1);
     assertThat(api.get("/api/v1/groups?owner=b").path("groups").get(0).path("id").asInt())
@@ -115,14 +115,15 @@ class ListsTest {
     String twice = "/api/v1/hosts/00:00:00:00:00:0c";
 
     JsonNode host = api.get("/api/v1/hosts/00:00:00:00:00:0B");
-    assertThat(host.path("addresses").get(0).asText()).isEqualTo("10.0.0.2");
-    assertThat(api.get(twice + "?vlan=6").path("addresses").get(0).asText()).isEqualTo("10.0.0.4");
+    assertThat(host.path("addresses").get(0).asString()).isEqualTo("10.0.0.2");
+    assertThat(api.get(twice + "?vlan=6").path("addresses").get(0).asString())
+        .isEqualTo("10.0.0.4");
     Answer open = api.send("GET", twice, "");
     assertThat(open.status()).isEqualTo(400);
     assertThat(open.body().toString()).contains("vlan").contains("Known: VLAN 5, VLAN 6");
     Answer none = api.send("GET", twice + "?vlan=7", "");
     assertThat(none.status()).isEqualTo(404);
-    assertThat(none.body().path("detail").asText()).contains("00:00:00:00:00:0c on VLAN 5");
+    assertThat(none.body().path("detail").asString()).contains("00:00:00:00:00:0c on VLAN 5");
   }
 
   @Test
@@ -130,14 +131,14 @@ class ListsTest {
     JsonNode path = api.get("/api/v1/paths?from=00:00:00:00:00:0a&to=10.0.0.2");
 
     assertThat(path.path("hops").asInt()).isEqualTo(1);
-    assertThat(path.path("from").path("host").asText()).isEqualTo("00:00:00:00:00:0a");
+    assertThat(path.path("from").path("host").asString()).isEqualTo("00:00:00:00:00:0a");
     assertThat(path.path("from").path("port").asInt()).isEqualTo(1);
-    assertThat(path.path("to").path("host").asText()).isEqualTo("00:00:00:00:00:0b");
+    assertThat(path.path("to").path("host").asString()).isEqualTo("00:00:00:00:00:0b");
     assertThat(path.path("links").get(0).path("from").path("port").asInt()).isEqualTo(2);
-    assertThat(path.path("links").get(0).path("to").path("dpid").asText()).endsWith("2");
+    assertThat(path.path("links").get(0).path("to").path("dpid").asString()).endsWith("2");
     assertThat(api.get("/api/v1/paths?from=0x2&to=1").path("hops").asInt()).isEqualTo(1);
     assertThat(api.get("/api/v1/paths?from=of:0000000000000001&to=1").path("links")).isEmpty();
-    assertThat(api.get("/api/v1/paths?from=1&to=00:00:00:00:00:0c").at("/to/dpid").asText())
+    assertThat(api.get("/api/v1/paths?from=1&to=00:00:00:00:00:0c").at("/to/dpid").asString())
         .as("where it was learned last")
         .endsWith("2");
   }
@@ -153,7 +154,7 @@ class ListsTest {
       split.submit(new DisconnectSwitch(TestApi.S2));
       Answer answer = split.send("GET", "/api/v1/paths?from=1&to=2", "");
       assertThat(answer.status()).isEqualTo(404);
-      assertThat(answer.body().path("detail").asText())
+      assertThat(answer.body().path("detail").asString())
           .contains("no path over connected switches from switch 0000000000000001");
     }
   }
@@ -161,6 +162,6 @@ class ListsTest {
   private static String detail(String query) {
     Answer answer = api.send("GET", "/api/v1/paths?" + query, "");
     assertThat(answer.status()).as(answer.toString()).isEqualTo(404);
-    return answer.body().path("detail").asText();
+    return answer.body().path("detail").asString();
   }
 }

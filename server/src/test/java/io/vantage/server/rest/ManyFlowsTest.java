@@ -55,7 +55,7 @@ class ManyFlowsTest {
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     assertThat(answer.body().path("rules").asInt()).isEqualTo(1000);
-    assertThat(answer.body().path("state").asText()).isEqualTo("ADDED");
+    assertThat(answer.body().path("state").asString()).isEqualTo("ADDED");
     assertThat(api.get(FLOWS + "?state=ADDED&limit=1").path("total").asInt()).isEqualTo(1000);
   }
 
@@ -67,7 +67,7 @@ class ManyFlowsTest {
     Answer answer = api.send("POST", FLOWS + "?wait=ADDED&timeoutMs=500", TWO);
 
     assertThat(answer.status()).isEqualTo(504);
-    assertThat(answer.body().path("detail").asText())
+    assertThat(answer.body().path("detail").asString())
         .isEqualTo(
             "committed, but not confirmed by switch 0000000000000002 within 500 ms. 1 of 2 rules"
                 + " are missing");
@@ -81,7 +81,7 @@ class ManyFlowsTest {
     api.report(key(TestApi.S2), FlowState.FAILED, "TABLE_FULL");
 
     assertThat(answer.join().status()).isEqualTo(409);
-    assertThat(answer.join().body().path("detail").asText())
+    assertThat(answer.join().body().path("detail").asString())
         .contains("switch 0000000000000002 refused")
         .contains("TABLE_FULL");
   }
@@ -108,7 +108,7 @@ class ManyFlowsTest {
             "DELETE", FLOWS, "[{\"dpid\":\"1\",\"priority\":7},{\"dpid\":\"2\",\"priority\":8}]");
 
     assertThat(answer.status()).isEqualTo(404);
-    assertThat(answer.body().path("detail").asText()).contains("0000000000000002 has no rule");
+    assertThat(answer.body().path("detail").asString()).contains("0000000000000002 has no rule");
     assertThat(api.get(FLOWS + "?state=PENDING_REMOVE").path("total").asInt()).isZero();
   }
 
@@ -120,7 +120,7 @@ class ManyFlowsTest {
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     assertThat(answer.body().path("rules").asInt()).isEqualTo(1);
-    assertThat(api.get(FLOWS + "?state=PENDING_REMOVE").path("flows").findValuesAsText("owner"))
+    assertThat(api.get(FLOWS + "?state=PENDING_REMOVE").path("flows").findValuesAsString("owner"))
         .containsExactly("me");
     Answer again = api.send("DELETE", FLOWS + "?owner=me", "");
     assertThat(again.body().path("rules").asInt()).isZero();

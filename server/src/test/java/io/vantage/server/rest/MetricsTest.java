@@ -21,6 +21,6 @@ class MetricsTest {
   }
 
   private static String scrape(TestApi api) {
-    return api.get("/metrics").asText();
+    return api.get("/metrics").asString();
   }
 }

@@ -3,9 +3,6 @@ package io.vantage.server.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.reflect.ClassPath;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
@@ -41,6 +38,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Checks that the OpenAPI document is valid and that responses match it. */
 class OpenApiTest {
@@ -297,7 +297,7 @@ class OpenApiTest {
     List<String> declared = apiMethods().map(Method::getName).toList();
 
     assertThat(declared).contains("listFlows");
-    assertThat(document.findValuesAsText("operationId")).containsAll(declared);
+    assertThat(document.findValuesAsString("operationId")).containsAll(declared);
   }
 
   private static Stream<Method> apiMethods() throws IOException {
@@ -384,7 +384,7 @@ class OpenApiTest {
     if (!example.body.startsWith("@")) {
       return api.send(example.method, example.path, example.body, example.headers);
     } else if (example.body.equals("@link")) {
-      String link = api.send("POST", "/api/v1/logins", "").body().path("url").asText();
+      String link = api.send("POST", "/api/v1/logins", "").body().path("url").asString();
       return api.send(
           example.method,
           example.path,
@@ -412,7 +412,7 @@ class OpenApiTest {
   @Test
   void shouldHaveAnExampleOfEveryOperation() {
     Set<String> described = new TreeSet<>();
-    operations().forEach(operation -> described.add(operation.path("operationId").asText()));
+    operations().forEach(operation -> described.add(operation.path("operationId").asString()));
     assertThat(described.remove(STREAM)).isTrue();
     assertThat(described.remove("followCounters")).isTrue();
 
@@ -434,7 +434,7 @@ class OpenApiTest {
         Answer answer = api.send(example.method, path, body);
         Example wrong = new Example(example.id, 400, example.method, path, example.body, Map.of());
         assertThat(problem(wrong, answer)).as(wrong + ": " + answer).isEmpty();
-        assertThat(answer.body().path("errors").findValuesAsText("field")).contains("zzz");
+        assertThat(answer.body().path("errors").findValuesAsString("field")).contains("zzz");
       }
     }
   }
@@ -444,7 +444,7 @@ class OpenApiTest {
     Answer page = api.send("GET", "/api/v1/docs", "");
 
     assertThat(page.type()).startsWith("text/html");
-    assertThat(page.body().asText()).contains("/api/v1/openapi.json").doesNotContain("://");
+    assertThat(page.body().asString()).contains("/api/v1/openapi.json").doesNotContain("://");
   }
 
   private List<JsonNode> operations() {
@@ -456,7 +456,7 @@ class OpenApiTest {
   /** Returns how a response differs from the document; empty if it does not. */
   private String problem(Example example, Answer answer) {
     JsonNode operation = operation(example);
-    if (!operation.path("operationId").asText().equals(example.id)) {
+    if (!operation.path("operationId").asString().equals(example.id)) {
       return "is not of this operation but of " + operation.path("operationId");
     }
     if (answer.status() != example.status) {
@@ -464,7 +464,7 @@ class OpenApiTest {
     }
     JsonNode response = operation.path("responses").path(Integer.toString(answer.status()));
     if (response.has("$ref")) {
-      response = document.at(response.path("$ref").asText().substring(1));
+      response = document.at(response.path("$ref").asString().substring(1));
     }
     String type = answer.type().replaceFirst(";.*", "");
     JsonNode content = response.path("content").path(type);
@@ -492,7 +492,7 @@ class OpenApiTest {
 
   /** Returns the schema with additional fields forbidden. */
   private Schema strict(JsonNode schema) {
-    ObjectNode root = schema.deepCopy();
+    ObjectNode root = (ObjectNode) schema.deepCopy();
     root.set("components", document.path("components").deepCopy());
     close(root);
     return REGISTRY.getSchema(root);

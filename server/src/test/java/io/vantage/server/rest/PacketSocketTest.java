@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.api.Json;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The protocol, with Java's own client. The tests of the Python package send packets over it. */
 class PacketSocketTest {
@@ -54,7 +54,7 @@ class PacketSocketTest {
         JsonNode message =
             Json.read(parts.toString().getBytes(StandardCharsets.UTF_8), JsonNode.class);
         parts.setLength(0);
-        if (!message.path("type").asText().equals("heartbeat")) {
+        if (!message.path("type").asString().equals("heartbeat")) {
           received.add(message);
         }
       }
@@ -85,8 +85,8 @@ class PacketSocketTest {
     assertThat(client.ask("{'type':'subscribe','app':'listed'}")).contains("subscribed", "r1");
 
     JsonNode app = API.get("/api/v1/apps/listed");
-    assertThat(app.path("version").asText()).isEqualTo("remote");
-    assertThat(app.at("/replicas/r1/state").asText()).isEqualTo("running");
+    assertThat(app.path("version").asString()).isEqualTo("remote");
+    assertThat(app.at("/replicas/r1/state").asString()).isEqualTo("running");
     assertThat(API.send("DELETE", "/api/v1/apps/listed", "").status()).isEqualTo(409);
 
     client.socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();

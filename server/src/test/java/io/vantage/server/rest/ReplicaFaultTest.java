@@ -33,7 +33,7 @@ class ReplicaFaultTest {
       Answer answer = api.send("GET", "/api/v1/" + path, "");
 
       assertThat(answer.status()).as(path).isEqualTo(503);
-      assertThat(answer.body().path("detail").asText()).contains("may lack confirmed", FAULT);
+      assertThat(answer.body().path("detail").asString()).contains("may lack confirmed", FAULT);
     }
   }
 

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.elector.Strategies;
@@ -18,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 class SeerApiTest {
 
@@ -48,18 +48,18 @@ class SeerApiTest {
                 now ->
                     now.at("/replicas/0").has("silent")
                         && !now.at("/replicas/0/silent").asBoolean());
-    assertThat(status.path("strategy").asText()).isEqualTo("native");
-    assertThat(status.path("elector").asText()).isEqualTo("r1");
+    assertThat(status.path("strategy").asString()).isEqualTo("native");
+    assertThat(status.path("elector").asString()).isEqualTo("r1");
     assertThat(status.path("term").asLong()).isPositive();
     assertThat(status.path("strategies").toString()).contains("rtt-only").contains("off");
     JsonNode replica = status.path("replicas").get(0);
-    assertThat(replica.path("id").asText()).isEqualTo("r1");
+    assertThat(replica.path("id").asString()).isEqualTo("r1");
     assertThat(replica.path("cpu").asDouble()).isEqualTo(0.25);
     assertThat(replica.path("silent").asBoolean()).isFalse();
     JsonNode partition = status.path("partitions").get(0);
-    assertThat(partition.path("id").asText()).isEqualTo("p1");
-    assertThat(partition.path("leader").asText()).isEqualTo("r1");
-    assertThat(partition.path("decision").path("kind").asText()).isEqualTo("stay");
+    assertThat(partition.path("id").asString()).isEqualTo("p1");
+    assertThat(partition.path("leader").asString()).isEqualTo("r1");
+    assertThat(partition.path("decision").path("kind").asString()).isEqualTo("stay");
     assertThat(partition.path("measuredMs").isNull()).isTrue();
   }
 
@@ -67,7 +67,7 @@ class SeerApiTest {
   void shouldExplainAPartition() {
     JsonNode explanation = api.get("/api/v1/seer/partitions/p1");
 
-    assertThat(explanation.path("decision").path("reason").asText()).contains("elected");
+    assertThat(explanation.path("decision").path("reason").asString()).contains("elected");
     assertThat(explanation.path("candidates").isArray()).isTrue();
     assertThat(explanation.path("moves").isArray()).isTrue();
   }
@@ -77,8 +77,8 @@ class SeerApiTest {
     Answer answer = api.send("PUT", "/api/v1/seer/strategy", "{\"strategy\":\"rtt-only\"}");
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    assertThat(answer.body().path("partition").asText()).isEqualTo("system");
-    await().until(() -> status().path("strategy").asText().equals("rtt-only"));
+    assertThat(answer.body().path("partition").asString()).isEqualTo("system");
+    await().until(() -> status().path("strategy").asString().equals("rtt-only"));
     assertThat(api.network.view().configuration()).containsEntry("seer.strategy", "rtt-only");
   }
 
@@ -86,16 +86,16 @@ class SeerApiTest {
   void shouldSayThatItIsOff() {
     api.send("PUT", "/api/v1/seer/strategy", "{\"strategy\":\"off\"}");
 
-    await().until(() -> status().path("strategy").asText().equals("off"));
+    await().until(() -> status().path("strategy").asString().equals("off"));
     assertThat(status().path("elector").isNull()).isTrue();
     Answer answer = api.send("GET", "/api/v1/seer/partitions/p1", "");
     assertThat(answer.status()).isEqualTo(404);
-    assertThat(answer.body().path("detail").asText()).contains("The strategy is off");
+    assertThat(answer.body().path("detail").asString()).contains("The strategy is off");
   }
 
   @Test
   void shouldAskTheElectorAndFallBackToItsOwnView() {
-    ObjectNode fromR2 = status().deepCopy();
+    ObjectNode fromR2 = (ObjectNode) status().deepCopy();
     fromR2.putRawValue(
         "partitions",
         new RawValue(
@@ -116,7 +116,7 @@ class SeerApiTest {
     api.cluster.lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r3")));
 
     assertThat(api.of(SeerApi.class).getSeerHistory().samples()).isNotEmpty();
-    assertThat(status().path("answeredBy").asText()).isEqualTo("r1");
+    assertThat(status().path("answeredBy").asString()).isEqualTo("r1");
     assertThat(status().path("elector").isNull()).isTrue();
     assertThat(api.send("GET", "/api/v1/seer/partitions/p2", "").status()).isEqualTo(503);
   }
@@ -126,7 +126,7 @@ class SeerApiTest {
     for (String name : Strategies.names()) {
       Answer answer = api.send("PUT", "/api/v1/seer/strategy", "{\"strategy\":\"" + name + "\"}");
       assertThat(answer.status()).as(name).isEqualTo(200);
-      await().until(() -> status().path("strategy").asText().equals(name));
+      await().until(() -> status().path("strategy").asString().equals(name));
     }
   }
 }

@@ -3,9 +3,6 @@ package io.vantage.server.rest;
 import static io.vantage.Timeouts.TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentStatus;
@@ -110,6 +107,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.StringNode;
 
 /** The API of one replica over the real state machine: two switches, a link, a host. */
 public final class TestApi implements AutoCloseable {
@@ -503,7 +503,7 @@ public final class TestApi implements AutoCloseable {
       JsonNode json =
           type.contains("json")
               ? JSON.readTree(response.body())
-              : TextNode.valueOf(response.body());
+              : StringNode.valueOf(response.body());
       return new Answer(response.statusCode(), type, json, response.headers().firstValue("ETag"));
     } catch (IOException e) {
       throw new AssertionError(method + " " + path + " failed", e);

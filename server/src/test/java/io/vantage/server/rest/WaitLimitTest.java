@@ -58,7 +58,7 @@ class WaitLimitTest {
     assertThat(api.send("GET", "/health", "").status()).isEqualTo(200);
     assertThat(api.send("DELETE", "/api/v1/flows?owner=nobody", "").status()).isNotEqualTo(503);
     assertThat(answers).extracting(Answer::status).containsOnly(503);
-    assertThat(List.copyOf(answers).get(0).body().path("detail").asText()).contains("waiting");
+    assertThat(List.copyOf(answers).get(0).body().path("detail").asString()).contains("waiting");
 
     api.submit(new AddFlows(TestApi.S1, List.of(FlowRule.on(TestApi.S1).table(0).build())));
     await().until(() -> answers.size() == REQUESTS);

@@ -41,14 +41,14 @@ class WebUiTest {
 
     Set<String> seen = new HashSet<>();
     Deque<String> texts = new ArrayDeque<>();
-    texts.add(page.body().asText());
-    texts.add(api.send("GET", "/api/v1/docs", "").body().asText());
+    texts.add(page.body().asString());
+    texts.add(api.send("GET", "/api/v1/docs", "").body().asString());
     while (!texts.isEmpty()) {
       for (var found : LINKED.matcher(texts.remove()).results().toList()) {
         if (seen.add(found.group(1))) {
           Answer file = api.send("GET", "/page" + found.group(1), "");
           assertThat(file.status()).as(found.group()).isEqualTo(200);
-          texts.add(file.body().asText());
+          texts.add(file.body().asString("")); // JSON links to nothing.
         }
       }
     }
@@ -65,7 +65,7 @@ class WebUiTest {
   @Test
   void shouldAskNobodyElse() {
     for (String file : Set.of("/", "/page/style.css", "/page/main.js", "/page/api.js")) {
-      assertThat(api.send("GET", file, "").body().asText()).as(file).doesNotContain("://");
+      assertThat(api.send("GET", file, "").body().asString()).as(file).doesNotContain("://");
     }
   }
 

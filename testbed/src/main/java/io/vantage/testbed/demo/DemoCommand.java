@@ -3,7 +3,6 @@ package io.vantage.testbed.demo;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.cli.base.ExitCode;
@@ -29,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Implements {@code vantage demo}. It starts the replicas and the network on which the {@link Demo}
@@ -95,7 +95,7 @@ public final class DemoCommand extends LocalCommand {
       transcript.say("Vantage found %d switches and %d links.", size.switches(), size.links());
       Demo demo = new Demo(cluster, wan, network, transcript);
       DemoReport report = demo.run();
-      out().println(json ? new ObjectMapper().writeValueAsString(report) : "\n" + report.summary());
+      out().println(json ? new JsonMapper().writeValueAsString(report) : "\n" + report.summary());
       err().println();
       if (keep) {
         keepRunning(demo, cluster);

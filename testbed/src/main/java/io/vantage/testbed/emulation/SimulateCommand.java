@@ -2,8 +2,6 @@ package io.vantage.testbed.emulation;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.primitives.Ints;
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.model.ConnectPoint;
@@ -29,6 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Implements the hidden command {@code vantage simulate}, which runs emulated networks for the
@@ -64,7 +64,7 @@ public final class SimulateCommand extends LocalCommand {
       JsonNode request = JSON.readTree(line);
       return Map.of(
           "result",
-          switch (request.path("command").asText()) {
+          switch (request.path("command").asString("")) {
             case "start" -> start(request);
             case "stop" -> stop();
             default ->
@@ -78,9 +78,9 @@ public final class SimulateCommand extends LocalCommand {
 
   private String start(JsonNode request) throws IOException {
     checkArgument(lab.isEmpty(), "only one network can run at a time");
-    TopologySpec topology = Topologies.of(request.path("topology").asText());
+    TopologySpec topology = Topologies.of(request.path("topology").asString(""));
     SingleReplica replica =
-        SingleReplica.start(request.path("apps").valueStream().map(JsonNode::asText).toList());
+        SingleReplica.start(request.path("apps").valueStream().map(JsonNode::asString).toList());
     var address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), replica.server.openflowPort());
     Lab started = new Lab(topology, replica, new EmulatedNetwork(topology, List.of(address)));
@@ -115,14 +115,14 @@ public final class SimulateCommand extends LocalCommand {
     }
 
     Object execute(JsonNode request) throws IOException {
-      String src = request.path("src").asText();
-      String dst = request.path("dst").asText();
-      Duration limit = Duration.ofMillis(Math.round(1e3 * request.path("seconds").asDouble()));
-      return switch (request.path("command").asText()) {
+      String src = request.path("src").asString("");
+      String dst = request.path("dst").asString("");
+      Duration limit = Duration.ofMillis(Math.round(1e3 * request.path("seconds").asDouble(0)));
+      return switch (request.path("command").asString("")) {
         case "ping" -> succeeds(host(src).ping(host(dst).address(), limit));
         case "ping-all" -> network.pingAll().lossPercent() == 0;
         case "reach" -> {
-          TestTraffic traffic = TestTraffic.parse(src, dst, request.path("traffic").asText());
+          TestTraffic traffic = TestTraffic.parse(src, dst, request.path("traffic").asString(""));
           yield succeeds(host(src).sendTestPacket(host(dst), traffic, limit));
         }
         case "send" -> {
@@ -130,7 +130,7 @@ public final class SimulateCommand extends LocalCommand {
           yield true;
         }
         case "received" -> host(dst).received();
-        case "link" -> link(src, dst, request.path("up").asBoolean());
+        case "link" -> link(src, dst, request.path("up").asBoolean(false));
         default -> throw new IllegalArgumentException("unknown command");
       };
     }

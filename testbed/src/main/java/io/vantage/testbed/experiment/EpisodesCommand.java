@@ -20,6 +20,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JacksonException;
 
 /**
  * Serves {@link Episodes} on standard input and output. A failure is the line {@code {"error":
@@ -51,7 +52,7 @@ final class EpisodesCommand extends LocalCommand {
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       new Episodes(experiments.get(0), in.lines().iterator(), this::send).serve(scratch.path());
       return ExitCode.OK;
-    } catch (IllegalArgumentException | IllegalStateException e) {
+    } catch (IllegalArgumentException | IllegalStateException | JacksonException e) {
       send(Map.of("error", e.getMessage()));
       return ExitCode.FAILED;
     }

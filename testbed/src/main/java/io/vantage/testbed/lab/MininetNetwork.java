@@ -2,9 +2,6 @@ package io.vantage.testbed.lab;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -26,13 +23,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs a network of Open vSwitch in Mininet, which needs root. It controls {@code
  * testbed/mininet/scenario.py} by exchanging one JSON object per line.
  */
 public class MininetNetwork implements LabNetwork {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON = new JsonMapper();
   private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(120);
   private static final int MAX_PARALLEL_PINGS = 64;
@@ -112,7 +113,7 @@ public class MininetNetwork implements LabNetwork {
 
   @Override
   public RunningPings startPings(Duration interval) {
-    List<String> hosts = run(Map.of("cmd", "topology")).path("hosts").findValuesAsText("name");
+    List<String> hosts = run(Map.of("cmd", "topology")).path("hosts").findValuesAsString("name");
     int half = hosts.size() / 2;
     String name = UUID.randomUUID().toString();
     ObjectNode command = JSON.createObjectNode().put("cmd", "pingStart").put("name", name);
@@ -131,7 +132,7 @@ public class MininetNetwork implements LabNetwork {
         answer
             .path("lost")
             .valueStream()
-            .map(pair -> pair.path(0).asText() + " -> " + pair.path(1).asText())
+            .map(pair -> pair.path(0).asString() + " -> " + pair.path(1).asString())
             .toList());
   }
 
@@ -154,8 +155,8 @@ public class MininetNetwork implements LabNetwork {
     Map<DatapathId, String> names = new HashMap<>();
     run(Map.of("cmd", "topology"))
         .path("switches")
-        .forEach(
-            sw -> names.put(DatapathId.parse(sw.path("dpid").asText()), sw.path("name").asText()));
+        .forEach(sw ->
+            names.put(DatapathId.parse(sw.path("dpid").asString()), sw.path("name").asString()));
     run(
         Map.of(
             "cmd",
@@ -193,7 +194,7 @@ public class MininetNetwork implements LabNetwork {
         throw new IllegalStateException("Mininet ended: " + endOfLog());
       }
       JsonNode answer = JSON.readTree(line);
-      checkState(!answer.has("error"), answer.path("error").asText());
+      checkState(!answer.has("error"), answer.path("error").asString());
       return answer;
     } catch (TimeoutException e) {
       throw new IllegalStateException(
@@ -201,7 +202,7 @@ public class MininetNetwork implements LabNetwork {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);
-    } catch (ExecutionException | IOException e) {
+    } catch (ExecutionException | IOException | JacksonException e) {
       throw new IllegalStateException("Mininet's answer could not be read: " + e.getMessage(), e);
     }
   }

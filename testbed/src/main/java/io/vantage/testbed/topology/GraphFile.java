@@ -2,18 +2,10 @@ package io.vantage.testbed.topology;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Ints;
-import java.io.IOException;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +19,13 @@ import java.util.stream.IntStream;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The nodes and edges of a file with their attributes, whatever its format is.
@@ -134,10 +133,11 @@ record GraphFile(List<Element> nodes, List<Element> edges, boolean isDirected) {
     try (JsonParser json =
         JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build()
             .createParser(text)) {
       json.nextToken();
-      for (String key = json.nextFieldName(); key != null; key = json.nextFieldName()) {
+      for (String key = json.nextName(); key != null; key = json.nextName()) {
         JsonToken value = json.nextToken();
         isDirected |= key.equals("directed") && value == JsonToken.VALUE_TRUE;
         while (value == JsonToken.START_ARRAY
@@ -149,12 +149,10 @@ record GraphFile(List<Element> nodes, List<Element> edges, boolean isDirected) {
         }
         json.skipChildren();
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw error(
           e.getLocation() == null ? 1 : e.getLocation().getLineNr(),
           "this is not JSON: " + e.getOriginalMessage());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     nodes.forEach(
         node -> node.get("name").ifPresent(name -> node.attributes.putIfAbsent("id", name)));
@@ -167,13 +165,13 @@ record GraphFile(List<Element> nodes, List<Element> edges, boolean isDirected) {
   private static Element element(int line, JsonNode json) {
     Element element = new Element(line);
     json.forEachEntry((key, value) ->
-        element.attributes.put(key, value.isContainerNode() ? value.toString() : value.asText("")));
+        element.attributes.put(key, value.isContainer() ? value.toString() : value.asString("")));
     if (json.isArray()) {
       element.attributes.putAll(
-          Map.of("source", json.path(0).asText(), "target", json.path(1).asText()));
+          Map.of("source", json.path(0).asString(""), "target", json.path(1).asString("")));
     } else if (json.path("pos").size() == 2) {
       element.attributes.putAll(
-          Map.of("pos.x", json.at("/pos/0").asText(), "pos.y", json.at("/pos/1").asText()));
+          Map.of("pos.x", json.at("/pos/0").asString(""), "pos.y", json.at("/pos/1").asString("")));
     }
     return element;
   }

@@ -1,11 +1,11 @@
 package io.vantage.testbed.topology;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.model.DatapathId;
 import io.vantage.testbed.topology.TopologySpec.SwitchNode;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts the locations of switches and replicas into configuration values for the map in the web

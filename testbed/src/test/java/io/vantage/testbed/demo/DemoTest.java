@@ -3,7 +3,6 @@ package io.vantage.testbed.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.api.cluster.SeerApi.DecisionKind;
 import io.vantage.server.api.cluster.SeerApi.DecisionResponse;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code vantage demo} with replicas in processes of their own. */
 class DemoTest {
@@ -55,7 +55,7 @@ class DemoTest {
   void shouldShowTheSameOnEmulatedSwitchesAsJson() throws IOException {
     assertThat(demo("--embedded --topology ring,5 --json")).as("%s", err).isZero();
 
-    DemoReport report = new ObjectMapper().readValue(out.toString(), DemoReport.class);
+    DemoReport report = new JsonMapper().readValue(out.toString(), DemoReport.class);
     assertThat(report.emulated()).isTrue();
     DemoReport.Pings pings = report.pings();
     assertThat(

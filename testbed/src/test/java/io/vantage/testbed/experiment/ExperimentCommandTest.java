@@ -3,8 +3,6 @@ package io.vantage.testbed.experiment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vantage.kit.AppJars;
 import io.vantage.server.cli.Main;
 import io.vantage.server.local.Scratch;
@@ -20,6 +18,8 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class ExperimentCommandTest {
   private static final String SHORT =
@@ -40,7 +40,7 @@ class ExperimentCommandTest {
 
   private JsonNode json(String words) throws IOException {
     assertThat(execute(words + " --json")).as(err.toString()).isZero();
-    return new ObjectMapper().readTree(out.toString());
+    return new JsonMapper().readTree(out.toString());
   }
 
   private int compare(byte[] jar) throws IOException {
@@ -77,7 +77,7 @@ class ExperimentCommandTest {
     assertThat(execute(SHORT + "--strategy vantage --out " + directory)).isZero();
 
     assertThat(rows)
-        .extracting(row -> row.get("strategy").asText())
+        .extracting(row -> row.get("strategy").asString())
         .containsExactly("native", "nearest", "vantage", "best-fixed", "oracle");
     double mean =
         first.stream()
@@ -105,7 +105,7 @@ class ExperimentCommandTest {
   void shouldCompareAStrategyFromAJar() throws IOException {
     assertThat(compare(movingTo("r3"))).as(err.toString()).isZero();
 
-    assertThat(new ObjectMapper().readTree(out.toString()).at("/1/strategy").asText())
+    assertThat(new JsonMapper().readTree(out.toString()).at("/1/strategy").asString())
         .isEqualTo("mine");
     assertThat(directory.resolve("timeline-abilene-3-replicas-delay-mine.svg"))
         .content()
@@ -262,7 +262,7 @@ class ExperimentCommandTest {
     JsonNode row = json(tiny("") + "--seeds 1 --strategy vantage --topology " + inputs).get(3);
 
     assertThat(row.get("diameterMs").asDouble()).isEqualTo(10.1);
-    assertThat(row.at("/repairs/0").asText()).contains("kept the largest");
+    assertThat(row.at("/repairs/0").asString()).contains("kept the largest");
     assertThat(err.toString()).containsPattern("skipped .*small.gml");
     assertThatChartsAreXml(5);
   }

@@ -1,8 +1,6 @@
 package io.vantage.server.api.apps;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.CommitResponse;
 import io.vantage.server.api.schema.Body;
@@ -14,6 +12,8 @@ import io.vantage.server.api.schema.Route;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Installs, starts, stops and configures apps on all replicas. */
 @Description("Apps, their status on each replica, their settings and their logs.")

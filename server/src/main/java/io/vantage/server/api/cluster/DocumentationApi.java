@@ -1,11 +1,11 @@
 package io.vantage.server.api.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.server.api.schema.Description;
 import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.api.schema.RequiresRole;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.api.schema.Route;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Describes all operations of the API. */
 @Description("Documentation of this API.")

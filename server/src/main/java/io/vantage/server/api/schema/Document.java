@@ -2,10 +2,6 @@ package io.vantage.server.api.schema;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableMap;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -17,6 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Collects the operations of the API and generates their OpenAPI 3.1 document. Add all operations
@@ -142,7 +142,7 @@ public final class Document {
           .put("name", each.name())
           .put("in", each.in().name().toLowerCase(Locale.ROOT))
           .put("required", each.isRequired())
-          .put("description", schema.path("description").asText())
+          .put("description", schema.path("description").asString())
           .set("schema", schema);
     }
     operation
@@ -158,9 +158,9 @@ public final class Document {
     for (int status : route.statuses()) {
       ObjectNode schema = responseSchema(operation);
       ObjectNode response = responses.putObject(Integer.toString(status));
-      String component = schema.path("$ref").asText().replaceFirst(".*/", "");
+      String component = schema.path("$ref").asString().replaceFirst(".*/", "");
       JsonNode resolved = components.getOrDefault(component, schema);
-      response.put("description", resolved.path("description").asText(summary));
+      response.put("description", resolved.path("description").asString(summary));
       content(response, route.produces(), schema);
       if (operation.javaMethod.getReturnType() == Tagged.class) {
         ObjectNode tag = response.putObject("headers").putObject("ETag");

@@ -2,13 +2,6 @@ package io.vantage.server.api.schema;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Splitter;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
@@ -30,6 +23,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * An operation of the API, defined by a method that is annotated with {@link Route}. This class is
@@ -92,13 +92,13 @@ public final class Operation {
         return list;
       }
       String text = texts.get(0);
-      String type = field.shape().schema().path("type").asText();
+      String type = field.shape().schema().path("type").asString("");
       if (type.equals("integer") && Longs.tryParse(text) != null) {
         return LongNode.valueOf(Long.parseLong(text));
       } else if (type.equals("boolean") && text.matches("true|false")) {
         return BooleanNode.valueOf(Boolean.parseBoolean(text));
       }
-      return TextNode.valueOf(text);
+      return StringNode.valueOf(text);
     }
   }
 

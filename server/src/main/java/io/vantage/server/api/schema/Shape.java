@@ -1,9 +1,5 @@
 package io.vantage.server.api.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Maps;
 import io.vantage.model.Spelling;
 import java.lang.reflect.Type;
@@ -12,6 +8,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The JSON form of a type. It consists of a schema (JSON Schema 2020-12) and a reader that
@@ -55,9 +55,9 @@ record Shape(ObjectNode schema, Reader reader) {
         schema,
         value -> {
           try {
-            return parser.apply(value.asText());
+            return parser.apply(value.asString(""));
           } catch (RuntimeException e) {
-            throw value.isTextual()
+            throw value.isString()
                 ? e
                 : new IllegalArgumentException("must be a string, got " + Types.kind(value), e);
           }
@@ -67,12 +67,12 @@ record Shape(ObjectNode schema, Reader reader) {
   static Shape text(long min, long max) {
     Reader reader =
         (value, at) -> {
-          int length = value.asText().length();
-          return !value.isTextual()
+          int length = value.asString("").length();
+          return !value.isString()
               ? at.reject("must be a string, got " + Types.kind(value))
               : length < min || length > max
                   ? at.reject("must have %d to %d characters, got %d".formatted(min, max, length))
-                  : value.textValue();
+                  : value.stringValue();
         };
     return of("string", reader).withLimits("minLength", min, "maxLength", max);
   }
@@ -97,7 +97,7 @@ record Shape(ObjectNode schema, Reader reader) {
     Reader reader =
         (value, at) ->
             (isInteger ? value.isIntegralNumber() && value.canConvertToLong() : value.isNumber())
-                    && value.doubleValue() >= min
+                    && value.doubleValue(Double.NaN) >= min
                     && value.doubleValue() <= max
                 ? converter.apply(value)
                 : at.reject(
@@ -115,12 +115,12 @@ record Shape(ObjectNode schema, Reader reader) {
     Reader reader =
         (value, at) -> {
           for (Map.Entry<String, ?> each : values.entrySet()) {
-            if (each.getKey().equalsIgnoreCase(value.asText())) {
+            if (each.getKey().equalsIgnoreCase(value.asString(""))) {
               return each.getValue();
             }
           }
           String suggestion =
-              Spelling.closest(value.asText(), values.keySet())
+              Spelling.closest(value.asString(""), values.keySet())
                   .map(name -> ". Did you mean " + name + "?")
                   .orElse("");
           return at.reject(rule + ", got " + describe(value) + suggestion);
@@ -187,7 +187,7 @@ record Shape(ObjectNode schema, Reader reader) {
   /** Returns a copy of this shape whose schema also allows null. */
   Shape orNull() {
     ObjectNode json = schema.deepCopy();
-    if (json.path("type").isTextual()) {
+    if (json.path("type").isString()) {
       json.putArray("type").add(schema.path("type")).add("null");
       if (json.has("enum")) {
         json.withArray("/enum").addNull();
@@ -206,8 +206,8 @@ record Shape(ObjectNode schema, Reader reader) {
         (value, at) -> {
           try {
             return reader.read(
-                value.isTextual()
-                    ? TextNode.valueOf(at.aliases().resolve(type, value.textValue()))
+                value.isString()
+                    ? StringNode.valueOf(at.aliases().resolve(type, value.stringValue()))
                     : value,
                 at);
           } catch (IllegalArgumentException e) {
@@ -231,6 +231,6 @@ record Shape(ObjectNode schema, Reader reader) {
 
   /** Returns how an error message shows an invalid value. */
   private static Object describe(JsonNode value) {
-    return value.isContainerNode() ? Types.kind(value) : value;
+    return value.isContainer() ? Types.kind(value) : value;
   }
 }

@@ -4,10 +4,6 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.primitives.Primitives;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Spelling;
@@ -22,6 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Derives the {@link Shape} of a Java type from its declaration, by reflection. An instance handles
@@ -69,7 +69,7 @@ final class Shapes {
       if (absent.isPresent()) {
         return absent.get();
       }
-      String what = shape.schema().path("description").asText();
+      String what = shape.schema().path("description").asString();
       return at.reject("is missing" + (what.isEmpty() ? "" : ": " + what));
     }
   }
@@ -110,7 +110,7 @@ final class Shapes {
       case "Integer" -> Shape.number(true, min, max, JsonNode::intValue);
       case "Long" ->
           Shape.number(true, min, max, JsonNode::longValue)
-              .with("format", TextNode.valueOf("int64"));
+              .with("format", StringNode.valueOf("int64"));
       case "Double" -> Shape.number(false, min, max, JsonNode::doubleValue);
       case "JsonNode", "ObjectNode" ->
           Shape.of("object", (value, at) -> value.isObject() ? value : at.reject(NOT_AN_OBJECT))

@@ -2,25 +2,7 @@ package io.vantage.server.api.schema;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleDeserializers;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.ser.std.StdSerializer;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.google.common.base.Suppliers;
-import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +13,23 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.std.StdDeserializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleDeserializers;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.ser.std.StdSerializer;
 
 /**
  * A registry of the JSON forms of types. One declaration serves requests, responses and the OpenAPI
@@ -50,9 +49,12 @@ public final class Types {
     module.setDeserializers(
         new SimpleDeserializers() {
           @Override
-          public JsonDeserializer<?> findEnumDeserializer(
-              Class<?> type, DeserializationConfig config, BeanDescription description) {
-            return deserializer(type, node -> constant(type, node.asText()));
+          public ValueDeserializer<?> findEnumDeserializer(
+              JavaType javaType,
+              DeserializationConfig config,
+              BeanDescription.Supplier description) {
+            Class<?> type = javaType.getRawClass();
+            return deserializer(type, node -> constant(type, node.asString("")));
           }
         });
   }
@@ -78,7 +80,7 @@ public final class Types {
   public <T> Types text(Class<T> type, Function<String, T> parser, String what, String example) {
     String schema =
         "{\"type\": \"string\", \"description\": \"%s, for example %s.\", \"examples\": [\"%2$s\"]}";
-    deserialize(type, node -> parser.apply(node.asText()));
+    deserialize(type, node -> parser.apply(node.asString("")));
     return asString(
         type,
         () -> Shape.text(parse(schema.formatted(what, example.replace("\"", "\\\""))), parser));
@@ -121,9 +123,8 @@ public final class Types {
     module.addSerializer(
         new StdSerializer<T>(type) {
           @Override
-          public void serialize(T value, JsonGenerator json, SerializerProvider all)
-              throws IOException {
-            all.defaultSerializeValue(writer.apply(value), json);
+          public void serialize(T value, JsonGenerator json, SerializationContext all) {
+            all.writeValue(json, writer.apply(value));
           }
         });
   }
@@ -132,10 +133,11 @@ public final class Types {
     module.addDeserializer(type, deserializer(type, parser));
   }
 
-  private static <T> JsonDeserializer<T> deserializer(Class<?> type, Function<JsonNode, T> parser) {
+  private static <T> ValueDeserializer<T> deserializer(
+      Class<?> type, Function<JsonNode, T> parser) {
     return new StdDeserializer<T>(type) {
       @Override
-      public T deserialize(JsonParser json, DeserializationContext context) throws IOException {
+      public T deserialize(JsonParser json, DeserializationContext context) {
         return parser.apply(context.readTree(json));
       }
     };
@@ -174,9 +176,10 @@ public final class Types {
    * may have added, and fails on missing ones.
    */
   public JsonMapper mapper() {
-    return JsonMapper.builder()
-        .addModules(new Jdk8Module(), module)
-        .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
+    return JsonMapper.builderWithJackson2Defaults()
+        .addModule(module)
+        .changeDefaultPropertyInclusion(
+            _ -> JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
         .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
         .build();
@@ -185,7 +188,7 @@ public final class Types {
   static ObjectNode parse(String json) {
     try {
       return (ObjectNode) PLAIN.get().readTree(json);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("not JSON: " + json, e);
     }
   }

@@ -1,13 +1,13 @@
 package io.vantage.server.apps.supervisor;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.runtime.apps.Apps;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The desired state of an app, which is stored as JSON in the replicated configuration.
@@ -30,7 +30,7 @@ public record DesiredApp(
     boolean isOnTrial,
     List<Release> earlier,
     String refusal) {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON = new JsonMapper();
 
   /** The state that is listed for a remote app, which has no stored state. */
   public static final DesiredApp REMOTE =
@@ -131,12 +131,12 @@ public record DesiredApp(
           new DesiredApp(
               node.path("run").asBoolean(),
               node.path("attempt").asLong(),
-              node.path("reason").asText(),
+              node.path("reason").asString(),
               Release.readFrom(node),
               node.path("onTrial").asBoolean(),
               node.path("earlier").valueStream().map(Release::readFrom).toList(),
-              node.path("refusal").asText()));
-    } catch (JsonProcessingException e) {
+              node.path("refusal").asString()));
+    } catch (JacksonException e) {
       return Optional.empty();
     }
   }

@@ -1,7 +1,7 @@
 package io.vantage.server.apps.supervisor;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Identifies one version of an installed app.
@@ -26,6 +26,6 @@ public record Release(String version, String sha256, int size) {
 
   static Release readFrom(JsonNode node) {
     return new Release(
-        node.path("version").asText(), node.path("sha256").asText(), node.path("size").asInt());
+        node.path("version").asString(), node.path("sha256").asString(), node.path("size").asInt());
   }
 }

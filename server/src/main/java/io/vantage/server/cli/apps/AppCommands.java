@@ -1,8 +1,5 @@
 package io.vantage.server.cli.apps;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.model.rule.FlowState;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.apps.AppApi;
@@ -28,6 +25,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The commands for apps. */
 @Command(
@@ -265,7 +265,7 @@ public final class AppCommands {
             key,
             Json.MAPPER.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(value));
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       if (value.strip().matches("(?s)[\\[{\"].*")) { // Anything else is a string without quotes.
         int at = (int) Math.max(0, Math.min(value.length(), e.getLocation().getCharOffset()));
         throw CliException.usage(

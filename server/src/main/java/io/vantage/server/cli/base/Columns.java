@@ -41,7 +41,7 @@ public final class Columns<T> {
     } else if (value instanceof Collection<?> items) {
       return text(items.stream().map(Columns::text).collect(joining(", ")));
     } else if (value instanceof Enum<?>) {
-      return Json.MAPPER.valueToTree(value).asText();
+      return Json.MAPPER.valueToTree(value).asString("");
     }
     return value.toString().isEmpty() ? "-" : value.toString();
   }

@@ -1,6 +1,5 @@
 package io.vantage.server.cli.strategy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.cluster.SeerApi.MovesRequest;
 import io.vantage.server.api.cluster.SeerApi.RoundResponse;
@@ -13,6 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A strategy in a Python file. It runs in a process of its own, with the {@code python3} on the
@@ -87,10 +89,13 @@ public final class PythonStrategy implements Closeable {
               Optional.ofNullable(process.inputReader(StandardCharsets.UTF_8).readLine())
                   .orElseThrow(this::ended));
       if (answer.has("error")) {
-        throw new StrategyFailedException(file + " has failed:\n" + answer.get("error").asText());
+        throw new StrategyFailedException(
+            file + " has failed:\n" + answer.get("error").asString(""));
       }
       return Json.MAPPER.convertValue(answer, type);
-    } catch (IOException e) {
+    } catch (DatabindException e) {
+      throw new IllegalArgumentException(e.getOriginalMessage(), e);
+    } catch (IOException | JacksonException e) {
       throw ended();
     }
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 import io.vantage.model.InvalidFieldException;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 @SuppressWarnings("UnusedMethod") // reflection finds them
 class DocumentTest {
@@ -113,19 +113,19 @@ class DocumentTest {
 
     JsonNode json = document.toJson();
     JsonNode get = json.at("/paths/~1api~1v1~1things~1{id}/get");
-    assertThat(get.path("operationId").asText()).isEqualTo("getThing");
+    assertThat(get.path("operationId").asString()).isEqualTo("getThing");
     assertThat(get.at("/parameters/0/required").asBoolean()).isTrue();
     assertThat(get.at("/parameters/0/schema/maximum").asInt()).isEqualTo(9);
     assertThat(get.at("/parameters/1/required").asBoolean()).isFalse();
-    assertThat(get.at("/responses/200/content/application~1json/schema/$ref").asText())
+    assertThat(get.at("/responses/200/content/application~1json/schema/$ref").asString())
         .isEqualTo("#/components/schemas/Thing");
-    assertThat(get.at("/responses/409/$ref").asText())
+    assertThat(get.at("/responses/409/$ref").asString())
         .isEqualTo("#/components/responses/Problem409");
     JsonNode put = json.at("/paths/~1api~1v1~1things~1{id}/put");
     assertThat(put.at("/requestBody/required").asBoolean()).isTrue();
     JsonNode sent = json.at("/components/schemas/ThingRequest");
     assertThat(sent.at("/properties/number/default").asInt()).isEqualTo(2);
-    assertThat(sent.at("/properties/colour/description").asText()).isEqualTo("Its colour.");
+    assertThat(sent.at("/properties/colour/description").asString()).isEqualTo("Its colour.");
     assertThat(sent.at("/properties/id/readOnly").asBoolean()).isTrue();
   }
 
@@ -137,7 +137,7 @@ class DocumentTest {
     assertThat(thing.at("/properties/colour/type").toString()).isEqualTo("[\"string\",\"null\"]");
     assertThat(thing.at("/properties/colour/enum").toString())
         .isEqualTo("[\"dark-red\",\"blue\",null]");
-    assertThat(thing.at("/properties/part/anyOf/1/type").asText()).isEqualTo("null");
+    assertThat(thing.at("/properties/part/anyOf/1/type").asString()).isEqualTo("null");
     assertThat(thing.path("required").toString()).isEqualTo("[\"id\",\"colour\",\"part\"]");
   }
 

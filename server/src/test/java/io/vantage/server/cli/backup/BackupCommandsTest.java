@@ -212,7 +212,7 @@ class BackupCommandsTest {
       priority: 200     | priority: 0200   | line 24: cannot be read as YAML: put 0200 in quotes
       tcp_dst           | tcp_dts          | line 25, switches.1.flows[1].match: unknown field tcp_dts
       actions: group:7  | owner: me        | line 24, switches.1.flows[1].actions: is missing
-      meter: 3          | priority: 3      | line 27: cannot be read as YAML: Duplicate field 'priority'
+      meter: 3          | priority: 3      | line 27: cannot be read as YAML: Duplicate Object property "priority"
       meter: 3          | owner: *me       | line 27: cannot be read as YAML: aliases
       meter: 3          | meter: a: b      | line 27: cannot be read as YAML: mapping values are not allowed
       meter: 3          | owner: acl       | line 27, switches.1.flows[1].owner: acl makes its own

@@ -2,17 +2,16 @@ package io.vantage.server.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.cluster.SeerApi.SeerResponse;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class SeerCommandTest {
   @Test
-  void shouldSayThatItIsTooEarlyForAClaim() throws JsonProcessingException {
+  void shouldSayThatItIsTooEarlyForAClaim() {
     String record = "'trackRecord':{'moves':2,'failedMoves':0,'sinceMsAgo':9,'savedPercent':%s}";
 
     assertThat(print(record.formatted("null")))
@@ -22,7 +21,7 @@ class SeerCommandTest {
   }
 
   @Test
-  void shouldSayWhatItMeansIfRequestsTakeFarLongerThanPredicted() throws JsonProcessingException {
+  void shouldSayWhatItMeansIfRequestsTakeFarLongerThanPredicted() {
     String partition =
         "'partitions':[{'id':'p1','decision':{'kind':'stay','reason':''},'candidates':[],'moves':[],'measuredMs':%s,'predictedMs':5,'medianErrorPercent':%s}]";
 
@@ -32,13 +31,13 @@ class SeerCommandTest {
   }
 
   @Test
-  void shouldShowTheObjectiveIfItIsSet() throws JsonProcessingException {
+  void shouldShowTheObjectiveIfItIsSet() {
     assertThat(print("'sites':[['r1','r2'],['r3']],'p99BoundMs':50.0"))
         .contains("seer.sites = [[r1,r2],[r3]]", "seer.p99-bound = 50.0ms");
     assertThat(print("'sites':[],'p99BoundMs':null")).doesNotContain("seer.");
   }
 
-  private static String print(String fields) throws JsonProcessingException {
+  private static String print(String fields) {
     StringWriter out = new StringWriter();
     String defaults =
         """

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
 import io.vantage.model.rule.FlowRule;
@@ -29,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class EventsCommandTest {
   private static TestApi api;
@@ -78,7 +78,7 @@ class EventsCommandTest {
 
     Run first = events(query, "1", "--from", "p1:0");
     JsonNode event = json.readTree(first.out());
-    Run rest = events(query, "2", "--from", event.path("id").asText());
+    Run rest = events(query, "2", "--from", event.path("id").asString());
 
     assertThat(event.path("flow").path("priority").asInt()).isEqualTo(1);
     List<Integer> priorities = new ArrayList<>();

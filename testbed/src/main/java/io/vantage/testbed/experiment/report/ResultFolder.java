@@ -2,12 +2,6 @@ package io.vantage.testbed.experiment.report;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
@@ -28,18 +22,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Writes results to a folder as soon as they are known: the command, the raw data, a summary,
  * charts and a report.
  */
 public final class ResultFolder {
-  private static final ObjectMapper JSON =
-      new ObjectMapper()
-          .registerModule(
+  private static final JsonMapper JSON =
+      JsonMapper.builderWithJackson2Defaults()
+          .addModule(
               new SimpleModule()
                   .addSerializer(double.class, new Rounded())
-                  .addSerializer(Double.class, new Rounded()));
+                  .addSerializer(Double.class, new Rounded()))
+          .build();
 
   private static final String PAGE =
       """
@@ -74,10 +75,9 @@ public final class ResultFolder {
   private final StringBuilder report = new StringBuilder();
 
   /** Writes four decimals, and null for unknown values. */
-  private static final class Rounded extends JsonSerializer<Double> {
+  private static final class Rounded extends ValueSerializer<Double> {
     @Override
-    public void serialize(Double value, JsonGenerator out, SerializerProvider provider)
-        throws IOException {
+    public void serialize(Double value, JsonGenerator out, SerializationContext provider) {
       if (Double.isFinite(value)) {
         out.writeNumber(Math.round(value * 1e4) / 1e4);
       } else {
@@ -126,7 +126,7 @@ public final class ResultFolder {
   }
 
   /** Returns records as a JSON array. Unknown values are null. */
-  public static String json(List<? extends Record> records) throws IOException {
+  public static String json(List<? extends Record> records) {
     return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(records);
   }
 
@@ -253,7 +253,7 @@ public final class ResultFolder {
         text.append(
             DataTable.row(
                 row.valueStream()
-                    .map(value -> value.isArray() ? value.toString() : value.asText(""))
+                    .map(value -> value.isArray() ? value.toString() : value.asString(""))
                     .toArray())));
     return text.toString();
   }

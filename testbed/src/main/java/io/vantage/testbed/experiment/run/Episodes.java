@@ -1,6 +1,5 @@
 package io.vantage.testbed.experiment.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterators;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.cluster.SeerApi.MovesRequest;
@@ -15,6 +14,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Lets another program play simulated runs of an experiment, one round at a time. The Gymnasium

@@ -1,6 +1,5 @@
 package io.vantage.testbed.experiment.run;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Suppliers;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
@@ -20,6 +19,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Keeps each finished run in a file, so that it never has to be repeated. The file's name is a hash
@@ -28,7 +30,8 @@ import java.util.zip.GZIPOutputStream;
  */
 public final class RunStore {
   private static final String FOLDER = "runs";
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON =
+      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
   private static final Supplier<HashCode> BUILD = Suppliers.memoize(RunStore::hashOfBuild);
 
   private final Path directory;
@@ -48,7 +51,7 @@ public final class RunStore {
     try (InputStream file = Files.newInputStream(file(schedule, leaders, strategy));
         InputStream in = new GZIPInputStream(file)) {
       return Optional.of(JSON.readValue(in.readAllBytes(), Run.class));
-    } catch (IOException missingOrDamaged) {
+    } catch (IOException | JacksonException missingOrDamaged) {
       return Optional.empty();
     }
   }
@@ -58,7 +61,7 @@ public final class RunStore {
     Files.createDirectories(directory);
     try (OutputStream out =
         new GZIPOutputStream(Files.newOutputStream(file(schedule, leaders, strategy)))) {
-      JSON.writeValue(out, run);
+      out.write(JSON.writeValueAsBytes(run));
     }
   }
 
