@@ -110,7 +110,7 @@ class CompositionTest {
           context.onPacketIn((packet, from) ->
               new PacketFields(packet).meets(MatchField.UDP) && decide(words[1], packet, from));
         } else if (words[0].equals("meter")) {
-          var unused =
+          var _ =
               context.putMeter(
                   new Meter(
                       SWITCH,
@@ -125,7 +125,7 @@ class CompositionTest {
               .orElseThrow()
               .installEphemeral(RuleText.parse(SWITCH, words[1]).build());
         } else {
-          var unused =
+          var _ =
               context
                   .addFlows(List.of(label.apply(RuleText.parse(SWITCH, line)).build()))
                   .exceptionally(error -> {
@@ -318,7 +318,7 @@ class CompositionTest {
 
           @Override
           public void start(AppContext context) {
-            var unused =
+            var _ =
                 new AppIntents(context)
                     .put(
                         "path",

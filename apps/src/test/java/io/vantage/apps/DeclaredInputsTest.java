@@ -40,7 +40,7 @@ class DeclaredInputsTest {
           assertThat(Sets.symmetricDifference(incremental, network.rules())).as(change).isEmpty();
         }
         assertThat(incremental).noneMatch(rule -> rule.purpose().text().isEmpty());
-        var unused = network.exchange();
+        var _ = network.exchange();
       }
     }
   }

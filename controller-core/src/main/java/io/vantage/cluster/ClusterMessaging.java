@@ -24,7 +24,7 @@ public interface ClusterMessaging {
    * without heartbeats sends it at once.
    */
   default void piggyback(ReplicaId to, String subject, byte[] payload) {
-    var unused = request(to, subject, payload, Duration.ofSeconds(1));
+    var _ = request(to, subject, payload, Duration.ofSeconds(1));
   }
 
   /**

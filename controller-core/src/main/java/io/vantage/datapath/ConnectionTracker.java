@@ -134,7 +134,7 @@ final class ConnectionTracker {
           IntStream.of(own), IntStream.rangeClosed(FIRST_UNPRIVILEGED_PORT, LAST_PORT));
     }
     int first = nat.ports().get(0);
-    int last = nat.ports().get(nat.ports().size() - 1);
+    int last = nat.ports().getLast();
     return IntStream.concat(
         IntStream.of(own).filter(port -> port >= first && port <= last),
         IntStream.rangeClosed(first, last));

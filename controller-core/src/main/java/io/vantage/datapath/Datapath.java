@@ -226,24 +226,28 @@ public final class Datapath {
    * @throws SwitchRefusedException if the message is invalid
    */
   public void execute(SwitchMessage message) {
-    if (message instanceof SwitchMessage.FlowMod mod) {
-      change(mod);
-    } else if (message instanceof SwitchMessage.PacketOut out) {
-      check(out.actions(), /* packetOut= */ true);
-      new Pipeline(new FrameContext(Frame.of(out.data())), out.inPort(), out.data())
-          .apply(out.actions());
-    } else if (message instanceof SwitchMessage.DeleteByCookie clear) {
-      removeIf(
-          each -> (each.rule.cookie() & clear.mask()) == clear.cookie(), FlowRemoved.Reason.DELETE);
-    } else if (message instanceof SwitchMessage.GroupMod mod) {
-      groups.change(mod);
-      if (mod.command() == SwitchMessage.Command.DELETE) {
-        Action used = new Action.ToGroup(mod.group().id());
-        removeIf(
-            each -> each.rule.allActions().anyMatch(used::equals), FlowRemoved.Reason.GROUP_DELETE);
+    switch (message) {
+      case SwitchMessage.FlowMod mod -> change(mod);
+      case SwitchMessage.PacketOut out -> {
+        check(out.actions(), /* packetOut= */ true);
+        new Pipeline(new FrameContext(Frame.of(out.data())), out.inPort(), out.data())
+            .apply(out.actions());
       }
-    } else if (message instanceof SwitchMessage.MeterMod mod) {
-      change(mod);
+      case SwitchMessage.DeleteByCookie clear ->
+          removeIf(
+              each -> (each.rule.cookie() & clear.mask()) == clear.cookie(),
+              FlowRemoved.Reason.DELETE);
+      case SwitchMessage.GroupMod mod -> {
+        groups.change(mod);
+        if (mod.command() == SwitchMessage.Command.DELETE) {
+          Action used = new Action.ToGroup(mod.group().id());
+          removeIf(
+              each -> each.rule.allActions().anyMatch(used::equals),
+              FlowRemoved.Reason.GROUP_DELETE);
+        }
+      }
+      case SwitchMessage.MeterMod mod -> change(mod);
+      default -> {}
     }
   }
 
@@ -296,14 +300,12 @@ public final class Datapath {
   private static void checkFields(FlowRule rule) {
     List<MatchField> known = new ArrayList<>(rule.match().fields());
     for (Action action : rule.allActions().toList()) {
-      if (action instanceof Action.PushVlan) {
-        known.add(MatchField.TAGGED);
-      } else if (action instanceof Action.PushMpls push) {
-        known.add(Field.ETH_TYPE.is(push.etherType()));
-      } else if (action instanceof Action.PopMpls pop) {
-        known.add(Field.ETH_TYPE.is(pop.etherType()));
-      } else if (action instanceof Action.PushPbb push) {
-        known.add(Field.ETH_TYPE.is(push.etherType()));
+      switch (action) {
+        case Action.PushVlan _ -> known.add(MatchField.TAGGED);
+        case Action.PushMpls push -> known.add(Field.ETH_TYPE.is(push.etherType()));
+        case Action.PopMpls pop -> known.add(Field.ETH_TYPE.is(pop.etherType()));
+        case Action.PushPbb push -> known.add(Field.ETH_TYPE.is(push.etherType()));
+        default -> {}
       }
       check(
           action.writtenField().flatMap(field -> field.protocol().missingFrom(known)).isEmpty(),

@@ -88,7 +88,7 @@ public final class Confirmations implements AutoCloseable {
     synchronized (this) {
       keys.forEach(key -> waiters.put(key, waiter));
     }
-    var unused = waiter.future.whenComplete((refused, error) -> forget(waiter));
+    var _ = waiter.future.whenComplete((refused, error) -> forget(waiter));
     keys.forEach(this::check);
     return waiter.future;
   }

@@ -64,7 +64,7 @@ public final class SharedPorts {
       ConnectPoint port = link.from();
       boolean isRecorded = all().contains(port);
       if (discovery.apply(port) == (isRecorded ? LinkMedium.CABLE : LinkMedium.UNMANAGED_SWITCH)) {
-        var unused =
+        var _ =
             recorded.compareAndSet(
                 port.dpid() + "/" + port.port(),
                 PutState.ANY_VERSION,

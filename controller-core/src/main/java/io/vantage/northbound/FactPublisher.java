@@ -67,7 +67,7 @@ public final class FactPublisher implements Recomputation {
     } else if (!isCommitting && isOutdated.getAndSet(false) && desired.isPresent()) {
       CompletableFuture<Boolean> commit = context.publish(desired.get().get().toList());
       isCommitting = true;
-      var unused =
+      var _ =
           commit.whenComplete((hasChanged, error) -> {
             isOutdated.compareAndSet(false, error != null || hasChanged);
             isCommitting = false;

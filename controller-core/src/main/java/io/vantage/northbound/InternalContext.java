@@ -46,7 +46,7 @@ public interface InternalContext extends AppContext {
 
   @Override
   default void onPacketIn(Match match, PacketHandler handler) {
-    var unused = requestPackets(match, dpid -> true);
+    var _ = requestPackets(match, dpid -> true);
     onPacketIn(
         PacketKind.ORDINARY,
         (packet, from) ->

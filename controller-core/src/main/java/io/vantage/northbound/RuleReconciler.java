@@ -1,7 +1,6 @@
 package io.vantage.northbound;
 
 import com.google.common.collect.Maps;
-import com.google.common.primitives.Longs;
 import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
@@ -154,18 +153,21 @@ public final class RuleReconciler implements Recomputation {
   }
 
   private void onEvent(NetworkEvent event) {
-    if (event instanceof NetworkEvent.FlowChanged changed) {
-      report(new Wait.Confirmation(changed.entry().rule().dpid()));
-      if (isRemovedByOthers(changed)) {
-        request(changed.entry().rule().dpid());
+    switch (event) {
+      case NetworkEvent.FlowChanged changed -> {
+        report(new Wait.Confirmation(changed.entry().rule().dpid()));
+        if (isRemovedByOthers(changed)) {
+          request(changed.entry().rule().dpid());
+        }
       }
-    } else if (event instanceof NetworkEvent.GroupChanged changed) {
-      report(new Wait.Confirmation(changed.entry().group().dpid()));
-    } else if (event instanceof NetworkEvent.SwitchChanged changed) {
-      report(new Wait.Confirmation(changed.sw().id())); // A disconnected switch confirms nothing.
-      request(changed.sw().id());
-    } else if (event instanceof NetworkEvent.PartitionRestored) {
-      request();
+      case NetworkEvent.GroupChanged changed ->
+          report(new Wait.Confirmation(changed.entry().group().dpid()));
+      case NetworkEvent.SwitchChanged changed -> {
+        report(new Wait.Confirmation(changed.sw().id())); // A disconnected switch confirms nothing.
+        request(changed.sw().id());
+      }
+      case NetworkEvent.PartitionRestored _ -> request();
+      default -> {}
     }
   }
 
@@ -298,9 +300,7 @@ public final class RuleReconciler implements Recomputation {
       reconcileAll();
       long pause = AUDIT_PAUSE_FACTOR * (context.nanoTime() - start);
       nextAuditNanos =
-          start
-              + Longs.constrainToRange(
-                  pause, MIN_AUDIT_INTERVAL.toNanos(), MAX_AUDIT_INTERVAL.toNanos());
+          start + Math.clamp(pause, MIN_AUDIT_INTERVAL.toNanos(), MAX_AUDIT_INTERVAL.toNanos());
     }
   }
 
@@ -496,7 +496,7 @@ public final class RuleReconciler implements Recomputation {
 
   private void await(DatapathId dpid, CompletableFuture<?> commit, DesiredRules changed) {
     busy.add(dpid);
-    var unused =
+    var _ =
         commit
             .thenCompose(done -> context.whenAnswered(changed, CONFIRM_TIMEOUT))
             .whenComplete((refused, error) -> {

@@ -72,8 +72,7 @@ public interface SwitchChannel {
    *     cannot express it
    */
   default boolean send(SwitchMessage message, Consumer<SwitchError> onError) {
-    var unused =
-        sendAndConfirm(List.of(message)).thenAccept(errors -> errors.values().forEach(onError));
+    var _ = sendAndConfirm(List.of(message)).thenAccept(errors -> errors.values().forEach(onError));
     return true;
   }
 

@@ -646,8 +646,7 @@ public final class Fabric implements AutoCloseable {
     ConnectPoint peer = wires.get(out);
     FakeHost host = hosts.get(out);
     if (peer != null) {
-      var unused =
-          loop.schedule(() -> receive(peer, frame), linkDelay.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(() -> receive(peer, frame), linkDelay.toNanos(), TimeUnit.NANOSECONDS);
     } else if (host != null) {
       host.receive(frame);
     }

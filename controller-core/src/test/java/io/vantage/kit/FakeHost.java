@@ -78,7 +78,7 @@ public final class FakeHost {
   }
 
   public void send(byte[] frame) {
-    var unused =
+    var _ =
         fabric
             .loop()
             .schedule(() -> fabric.receive(location, frame), delay.toNanos(), TimeUnit.NANOSECONDS);

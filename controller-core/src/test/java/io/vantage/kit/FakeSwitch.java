@@ -147,7 +147,7 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
     } else if (baseRules.containsKey(rule.key())) {
       program(Egress.of(fabric.network().view(), id).apply(baseRules.get(rule.key())), true);
     } else {
-      var unused = datapath.lose(rule.key());
+      var _ = datapath.lose(rule.key());
     }
   }
 

@@ -313,7 +313,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   @Override
   public void duplicateRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {
-    var unused =
+    var _ =
         duplicates
             .address(present)
             .thenAccept(own -> duplicates.raise(present.dpid(), own, address, gone));
@@ -376,28 +376,26 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     if (mayBringNewLinks(event) && GatewayMode.isOn(view)) {
       sessions.values().forEach(session -> session.gateway.ifPresent(GatewaySwitch::discoverLinks));
     }
-    if (event instanceof NetworkEvent.FlowChanged flow) {
-      notifyProgrammer(flow.entry().rule().dpid(), event);
-    } else if (event instanceof NetworkEvent.GroupChanged group) {
-      notifyProgrammer(group.entry().group().dpid(), event);
-    } else if (event instanceof NetworkEvent.MeterChanged meter) {
-      notifyProgrammer(meter.entry().meter().dpid(), event);
-    } else if (event instanceof NetworkEvent.SwitchAssigned assigned) {
-      reconsiderMastership(assigned.dpid());
-    } else if (event instanceof NetworkEvent.SwitchChanged changed) {
-      session(changed.sw().id())
-          .ifPresentOrElse(
-              session -> session.switchChanged(),
-              () -> timers.run(() -> connections.watch(changed.sw().id())));
-    } else if (event instanceof NetworkEvent.ConfigurationChanged changed
-        && changed.key().equals(GatewayMode.KEY)) {
-      sessions.values().forEach(SwitchSession::reconnectIfOwnerChanged);
-    } else if (event instanceof NetworkEvent.PartitionRestored) {
-      timers.run(connections::watchAll);
-      for (SwitchSession session : sessions.values()) {
-        session.reconsiderRole();
-        notifyProgrammer(session.channel.dpid(), event);
+    switch (event) {
+      case NetworkEvent.FlowChanged flow -> notifyProgrammer(flow.entry().rule().dpid(), event);
+      case NetworkEvent.GroupChanged group -> notifyProgrammer(group.entry().group().dpid(), event);
+      case NetworkEvent.MeterChanged meter -> notifyProgrammer(meter.entry().meter().dpid(), event);
+      case NetworkEvent.SwitchAssigned assigned -> reconsiderMastership(assigned.dpid());
+      case NetworkEvent.SwitchChanged changed ->
+          session(changed.sw().id())
+              .ifPresentOrElse(
+                  session -> session.switchChanged(),
+                  () -> timers.run(() -> connections.watch(changed.sw().id())));
+      case NetworkEvent.ConfigurationChanged changed when changed.key().equals(GatewayMode.KEY) ->
+          sessions.values().forEach(SwitchSession::reconnectIfOwnerChanged);
+      case NetworkEvent.PartitionRestored _ -> {
+        timers.run(connections::watchAll);
+        for (SwitchSession session : sessions.values()) {
+          session.reconsiderRole();
+          notifyProgrammer(session.channel.dpid(), event);
+        }
       }
+      default -> {}
     }
   }
 

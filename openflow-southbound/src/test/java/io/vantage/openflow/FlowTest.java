@@ -210,7 +210,7 @@ class FlowTest {
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
     scenario.pass(Duration.ofSeconds(rule.idleTimeoutSeconds()));
-    var unused = scenario.network(1).submit(new NetworkCommand.AddFlows(sw.id(), List.of(rule)));
+    var _ = scenario.network(1).submit(new NetworkCommand.AddFlows(sw.id(), List.of(rule)));
     sw.expire(rule.key()); // reported after the request is committed
     scenario.pass(Duration.ofSeconds(1));
 

@@ -232,7 +232,7 @@ class GroupTest {
     scenario.until(() -> sw.groups().size() == 2);
 
     for (int id = 1; id <= 2; id++) {
-      var unused = scenario.network(1).submit(new NetworkCommand.RemoveGroup(sw.id(), id));
+      var _ = scenario.network(1).submit(new NetworkCommand.RemoveGroup(sw.id(), id));
     }
 
     scenario.until(() -> scenario.view(1).groups(sw.id()).isEmpty());

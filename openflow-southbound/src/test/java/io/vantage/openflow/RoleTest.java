@@ -179,7 +179,7 @@ class RoleTest {
     SimulatedSwitch sw = scenario.settledSwitch(7, 2);
     var intruder = sw.connect(new SilentController());
     scenario.pass(Duration.ofMillis(5));
-    var unused = intruder.requestRole(Role.MASTER, 1_000);
+    var _ = intruder.requestRole(Role.MASTER, 1_000);
     scenario.pass(Duration.ofMillis(5));
     assertThat(sw.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.SLAVE, Role.MASTER);
 
@@ -195,7 +195,7 @@ class RoleTest {
   void shouldRegainTheRoleOnAQuietSwitchToo() {
     SimulatedSwitch sw = scenario.settledSwitch(7, 2);
     var intruder = sw.connect(new SilentController());
-    var unused = intruder.requestRole(Role.MASTER, 1_000);
+    var _ = intruder.requestRole(Role.MASTER, 1_000);
     scenario.pass(Duration.ofMillis(5));
     intruder.close("gone");
 
@@ -214,7 +214,7 @@ class RoleTest {
     int losses = 0;
     for (int second = 0; second < 1200; second++) {
       if (other.role() != Role.MASTER) {
-        var unused = other.requestRole(Role.MASTER, sw.generation() + 1);
+        var _ = other.requestRole(Role.MASTER, sw.generation() + 1);
         losses++;
       }
       scenario.pass(Duration.ofSeconds(1));

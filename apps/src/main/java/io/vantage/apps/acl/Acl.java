@@ -58,7 +58,7 @@ public final class Acl implements InternalApp {
     public static final Settings DEFAULT = new Settings(List.of(), EDGE);
 
     public Settings {
-      var unused = parse(rules);
+      var _ = parse(rules);
       checkSetting(
           EDGE.equals(switches) || ALL.equals(switches),
           "switches",

@@ -53,7 +53,7 @@ public record DhcpSettings(
         !Arrays.asList(subnet, first, last, server, router, dns).contains(null),
         "subnet, first, last, server, router and dns must be strings, empty for none");
     SettingLine.requireWithin("leaseSeconds", leaseSeconds, MIN_LEASE_SECONDS, MAX_LEASE_SECONDS);
-    var unused =
+    var _ =
         scopes(
             pools, pool(subnet, first, last, server, router, dns, leaseSeconds), dns, leaseSeconds);
     pools = List.copyOf(pools);
@@ -133,7 +133,7 @@ public record DhcpSettings(
       checkArgument(
           Stream.of(first, last, server, router).allMatch(String::isBlank),
           "first, last, server and router need a subnet, such as subnet=10.0.0.0/24");
-      var unused = nameServers(dns);
+      var _ = nameServers(dns);
       return Optional.empty();
     }
     IpPrefix prefix = parseSubnet(subnet);

@@ -51,12 +51,11 @@ final class DestinationRules {
   static List<Integer> portsOf(FlowRule rule) {
     List<Integer> ports = new ArrayList<>();
     for (Action action : rule.actions()) {
-      if (action instanceof Action.Bundle bundle) {
-        ports.addAll(bundle.members());
-      } else if (action instanceof Action.Output out && out.port() != PortNumbers.CONTROLLER) {
-        ports.add(out.port());
-      } else if (action instanceof Action.ToGroup group) {
-        ProtectedPorts.portOf(group.group()).ifPresent(ports::add);
+      switch (action) {
+        case Action.Bundle bundle -> ports.addAll(bundle.members());
+        case Action.Output out when out.port() != PortNumbers.CONTROLLER -> ports.add(out.port());
+        case Action.ToGroup group -> ProtectedPorts.portOf(group.group()).ifPresent(ports::add);
+        default -> {}
       }
     }
     return ports;

@@ -52,7 +52,7 @@ public record AppIntents(AppContext context) {
   /** Removes an intent if it exists, and soon afterwards its rules. */
   public CompletableFuture<Void> remove(String name) {
     String id = StoredIntent.idOf(context.name(), name);
-    var unused = own(id);
+    var _ = own(id);
     return map(Intents.MAP).remove(id);
   }
 

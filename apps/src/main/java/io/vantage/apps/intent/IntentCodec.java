@@ -48,18 +48,22 @@ public final class IntentCodec {
   public static String encode(Intent intent, Optional<String> app) {
     ObjectNode json = JSON.createObjectNode().put("number", intent.id().number());
     app.ifPresent(owner -> json.put("app", owner));
-    if (intent instanceof Intent.HostToHost hosts) {
-      json.put("type", "host-to-host").put("vlan", hosts.a().vlan());
-      json.put("a", hosts.a().mac().toString()).put("b", hosts.b().mac().toString());
-    } else if (intent instanceof Intent.PointToPoint pair) {
-      json.put("type", "point-to-point");
-      json.put("ingress", pair.ingress().toString()).put("egress", pair.egress().toString());
-      putList(json, "match", pair.selector().fields(), Object::toString);
-    } else if (intent instanceof Intent.MultiPoint tree) {
-      json.put("type", "multi-point");
-      putList(json, "ingresses", tree.ingresses(), Object::toString);
-      putList(json, "egresses", tree.egresses(), Object::toString);
-      putList(json, "match", tree.selector().fields(), Object::toString);
+    switch (intent) {
+      case Intent.HostToHost hosts -> {
+        json.put("type", "host-to-host").put("vlan", hosts.a().vlan());
+        json.put("a", hosts.a().mac().toString()).put("b", hosts.b().mac().toString());
+      }
+      case Intent.PointToPoint pair -> {
+        json.put("type", "point-to-point");
+        json.put("ingress", pair.ingress().toString()).put("egress", pair.egress().toString());
+        putList(json, "match", pair.selector().fields(), Object::toString);
+      }
+      case Intent.MultiPoint tree -> {
+        json.put("type", "multi-point");
+        putList(json, "ingresses", tree.ingresses(), Object::toString);
+        putList(json, "egresses", tree.egresses(), Object::toString);
+        putList(json, "match", tree.selector().fields(), Object::toString);
+      }
     }
     Constraints constraints = intent.constraints();
     putList(json, "avoidSwitches", constraints.avoidSwitches(), Object::toString);

@@ -400,7 +400,7 @@ final class IntentPlanner {
                   .map(current -> statuses.put(key, current))
                   .orElseGet(() -> statuses.remove(key));
           publishing.put(key, commit);
-          var unused = commit.whenComplete((done, error) -> onProgress.run());
+          var _ = commit.whenComplete((done, error) -> onProgress.run());
         }
       }
     }

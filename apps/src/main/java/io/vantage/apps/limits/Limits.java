@@ -65,7 +65,7 @@ public final class Limits implements InternalApp {
     public static final Settings DEFAULT = new Settings(List.of());
 
     public Settings {
-      var unused = parse(limits);
+      var _ = parse(limits);
       limits = List.copyOf(limits);
     }
 

@@ -40,7 +40,7 @@ public final class Mirror implements InternalApp {
     public static final Settings DEFAULT = new Settings(List.of());
 
     public Settings {
-      var unused = parse(mirrors);
+      var _ = parse(mirrors);
       mirrors = List.copyOf(mirrors);
     }
 

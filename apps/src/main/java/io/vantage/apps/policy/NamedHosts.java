@@ -143,7 +143,7 @@ public final class NamedHosts implements Input {
     context.schedule(
         Duration.ZERO,
         () -> {
-          var unused = haveChanged();
+          var _ = haveChanged();
           cleanUpAndSearch();
         });
   }

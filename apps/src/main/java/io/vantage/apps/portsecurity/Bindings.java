@@ -211,7 +211,7 @@ final class Bindings implements Input {
       return false;
     }
     if (committing.add(binding.port())) {
-      var unused =
+      var _ =
           stored
               .putIf(binding.address(), binding, before.map(AppMap.Versioned::version).orElse(0L))
               .whenComplete((done, error) -> committing.remove(binding.port()));

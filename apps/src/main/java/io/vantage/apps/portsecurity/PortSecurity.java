@@ -32,7 +32,7 @@ public final class PortSecurity implements InternalApp {
     public static final Settings DEFAULT = new Settings(List.of());
 
     public Settings {
-      var unused = parse(bindings);
+      var _ = parse(bindings);
       bindings = List.copyOf(bindings);
     }
 

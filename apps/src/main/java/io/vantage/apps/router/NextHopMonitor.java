@@ -156,6 +156,6 @@ public final class NextHopMonitor {
       mark(via, NO_ANSWER);
     }
     context.send(port, request);
-    var unused = context.portCounters(port.dpid()).thenRun(unanswered::incrementAndGet);
+    var _ = context.portCounters(port.dpid()).thenRun(unanswered::incrementAndGet);
   }
 }

@@ -221,7 +221,7 @@ final class Responder {
   /** Lets a packet wait, if there is room, until the given work is done. */
   private void hold(PacketIn packet, Supplier<CompletableFuture<?>> work) {
     if (rateLimiter.tryAcquire(packet.receivedAt()) && roomToHold.tryAcquire()) {
-      var unused = work.get().whenComplete((done, error) -> roomToHold.release());
+      var _ = work.get().whenComplete((done, error) -> roomToHold.release());
     }
   }
 

@@ -61,7 +61,7 @@ public final class RouterApp implements InternalApp {
     public Settings {
       RoutingTable table = table(subnets, routes, List.of());
       Set<Match> services = new HashSet<>();
-      var unused =
+      var _ =
           SettingLine.parseAll(
               "forwards",
               forwards,
@@ -85,7 +85,7 @@ public final class RouterApp implements InternalApp {
     private static RoutingTable table(
         List<String> subnetLines, List<String> routeLines, Collection<IpRoute> dynamicRoutes) {
       List<Subnet> subnets = new ArrayList<>();
-      var unused =
+      var _ =
           SettingLine.parseAll(
               "subnets",
               subnetLines,

@@ -110,7 +110,7 @@ record Rollout(Membership from, Membership via, Membership to) {
     List<Phase> phases = new ArrayList<>(List.of(Phase.steady(from)));
     Consumer<Phase> add =
         phase -> {
-          if (!phase.equals(phases.get(phases.size() - 1))) {
+          if (!phase.equals(phases.getLast())) {
             phases.add(phase);
           }
         };

@@ -136,7 +136,7 @@ final class RolloutStore {
 
   /** Advances to the next phase, unless that has happened already. */
   void advance(Progress progress) {
-    var unused = write(progress, progress.phaseIndex + 1);
+    var _ = write(progress, progress.phaseIndex + 1);
   }
 
   private CompletableFuture<Boolean> write(Progress progress, int phaseIndex) {

@@ -83,7 +83,7 @@ public final class Neighbours {
         && isUnicast(ip.src())
         && !isAddressKnown(sender, ip.src())
         && recentProbes.add(new ProbeKey(sender.mac(), at, ip.src() instanceof Inet4Address))) {
-      var unused =
+      var _ =
           context
               .confirm(sender, ip.src())
               .thenAccept(answered -> {

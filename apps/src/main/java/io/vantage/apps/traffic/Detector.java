@@ -131,7 +131,7 @@ final class Detector {
   private void poll(DatapathId dpid, Watched sw, double thresholdKbps) {
     if (!sw.isBeingRead) {
       sw.isBeingRead = true;
-      var unused =
+      var _ =
           context
               .portCounters(dpid)
               .thenCompose(ports -> follow(dpid, sw, ports, thresholdKbps))
@@ -277,7 +277,7 @@ final class Detector {
                         && Math.abs(old.get(i).kbps() - large.get(i).kbps())
                             <= old.get(i).kbps() / 5);
     if (!isSimilar) {
-      var unused =
+      var _ =
           large.isEmpty()
               ? published.remove(dpid.toString())
               : published.put(dpid.toString(), large);

@@ -107,7 +107,7 @@ final class Planner {
       Steering rules = Steering.read(context);
       hasRules = !rules.isEmpty();
       plan(flows, rules);
-      var unused = context.removeFlows(rules.unused(routes));
+      var _ = context.removeFlows(rules.unused(routes));
       step(rules);
     }
   }
@@ -116,7 +116,7 @@ final class Planner {
     List<FlowRule> next = isStepping || !context.leadsCluster() ? List.of() : rules.next(routes);
     if (!next.isEmpty()) {
       isStepping = true;
-      var unused =
+      var _ =
           context
               .addFlows(next)
               .thenCompose(done ->

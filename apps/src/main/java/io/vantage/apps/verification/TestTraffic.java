@@ -81,7 +81,7 @@ public record TestTraffic(
 
   /** Throws an {@link IllegalArgumentException} unless the text is a kind of traffic. */
   public static void checkKind(String kind) {
-    var unused = parse("h1", "h2", kind);
+    var _ = parse("h1", "h2", kind);
   }
 
   public boolean isPing() {

@@ -97,9 +97,9 @@ final class DummyBridge implements AutoCloseable {
         ByteBuffer.wrap(Files.readAllBytes(recording(port))).order(ByteOrder.nativeOrder());
     List<FrameAtPort> frames = new ArrayList<>();
     for (file.position(PCAP_HEADER_BYTES); file.hasRemaining(); ) {
-      var unusedTime = file.getLong();
+      var _ = file.getLong();
       byte[] frame = new byte[file.getInt()];
-      var unusedOriginalLength = file.getInt();
+      var _ = file.getInt();
       file.get(frame);
       frames.add(new FrameAtPort(port, HexFormat.of().formatHex(frame)));
     }

@@ -147,7 +147,7 @@ class TrafficEngineeringTest {
 
           @Override
           public void start(AppContext context) {
-            var unused = context.addFlows(List.of(rule));
+            var _ = context.addFlows(List.of(rule));
           }
         });
     fabric.rest();

@@ -119,7 +119,7 @@ public final class AtomixCluster implements Cluster {
     }
     AtomixPartition system = engine(PartitionId.SYSTEM);
     memberRequests = new MemberRequests(system.replica, system.reconfiguration);
-    var unused =
+    var _ =
         diskWatch.scheduleWithFixedDelay(
             this::checkFiles, DISK_CHECK_MILLIS, DISK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -73,7 +73,7 @@ final class FeatureLevelUpdater {
 
   private void raise(AtomixPartition log, Supplier<CompletableFuture<FeatureLevel>> target) {
     if (log.isUpToDateLeader() && beingRaised.add(log.id())) {
-      var unused =
+      var _ =
           target
               .get()
               .thenCompose(log::raiseLevel)

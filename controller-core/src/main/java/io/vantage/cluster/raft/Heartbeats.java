@@ -167,7 +167,7 @@ final class Heartbeats {
     Heartbeat heartbeat = heartbeatFor(to, peer.echoes.nextStamp(), dueNanos);
     if (peer.missedEchoes.incrementAndGet() > MAX_MISSED_ECHOES
         && peer.isBeingAsked.compareAndSet(false, true)) {
-      var unused = ask(to, heartbeat).whenComplete((done, error) -> peer.isBeingAsked.set(false));
+      var _ = ask(to, heartbeat).whenComplete((done, error) -> peer.isBeingAsked.set(false));
     } else {
       messaging.sendOneWay(to, HEARTBEAT.subject(), HEARTBEAT.requestFormat().encode(heartbeat));
     }

@@ -115,7 +115,7 @@ final class OpenPartitions {
     CompletableFuture<Void> joined = system.ready();
     Runnable reconcile = () -> Async.tryExecute(thread, () -> reconcile(joined));
     peers.onChange(reconcile);
-    var unused = system.replica.rejoin.done.thenRun(reconcile);
+    var _ = system.replica.rejoin.done.thenRun(reconcile);
     return joined
         .thenRun(reconcile)
         .thenCompose(ready -> allOpened)
@@ -190,7 +190,7 @@ final class OpenPartitions {
     AtomixPartition partition = opener.apply(id);
     partition.start();
     all.put(id, partition); // Heartbeats reach it from now on.
-    var unused = partition.ready();
+    var _ = partition.ready();
     LOG.info("partition {} was added", id);
   }
 

@@ -253,7 +253,7 @@ final class ProposalQueue {
             previous,
             inFlight.getFirst().sequence,
             Lists.transform(sent.proposals, Proposal::update));
-    var unused =
+    var _ =
         replica
             .appender
             .submit(batch)

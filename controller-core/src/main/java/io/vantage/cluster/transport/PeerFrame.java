@@ -55,23 +55,28 @@ sealed interface PeerFrame {
   static ByteBuf encode(PeerFrame frame, ByteBufAllocator allocator) {
     ByteBuf out = allocator.buffer();
     out.writeInt(0);
-    if (frame instanceof Hello hello) {
-      out.writeByte('H').writeInt(MAGIC).writeByte(hello.version());
-      writeName(out, hello.from());
-      writeName(out, hello.to());
-    } else if (frame instanceof Request request) {
-      out.writeByte('R').writeLong(request.id());
-      writeName(out, request.subject());
-      out.writeBytes(request.payload());
-    } else if (frame instanceof Message message) {
-      out.writeByte('M');
-      writeName(out, message.subject());
-      out.writeBytes(message.payload());
-    } else if (frame instanceof Response response) {
-      out.writeByte('A').writeLong(response.id()).writeBytes(response.payload());
-    } else if (frame instanceof Failure failure) {
-      out.writeByte('F').writeLong(failure.id());
-      out.writeCharSequence(failure.reason(), StandardCharsets.UTF_8);
+    switch (frame) {
+      case Hello hello -> {
+        out.writeByte('H').writeInt(MAGIC).writeByte(hello.version());
+        writeName(out, hello.from());
+        writeName(out, hello.to());
+      }
+      case Request request -> {
+        out.writeByte('R').writeLong(request.id());
+        writeName(out, request.subject());
+        out.writeBytes(request.payload());
+      }
+      case Message message -> {
+        out.writeByte('M');
+        writeName(out, message.subject());
+        out.writeBytes(message.payload());
+      }
+      case Response response ->
+          out.writeByte('A').writeLong(response.id()).writeBytes(response.payload());
+      case Failure failure -> {
+        out.writeByte('F').writeLong(failure.id());
+        out.writeCharSequence(failure.reason(), StandardCharsets.UTF_8);
+      }
     }
     return out.setInt(0, out.readableBytes() - Integer.BYTES);
   }

@@ -146,7 +146,7 @@ final class TcpPeer {
         () -> {
           if (channel == null) {
             // As a request, it waits for the connection, and its response shows that this works.
-            var unused = request(subject, payload, Duration.ofMillis(CONNECT_MILLIS));
+            var _ = request(subject, payload, Duration.ofMillis(CONNECT_MILLIS));
           } else if (channel.isWritable()) {
             write(new PeerFrame.Message(subject, payload));
           }

@@ -57,17 +57,18 @@ public final class FrameText {
   }
 
   private static String transport(Payload.Ip ip) {
-    if (ip.transport() instanceof TransportHeader.Ports ports) {
-      return (ip.protocol() == TCP ? "TCP " : "UDP ") + ports.src() + " > " + ports.dst();
-    } else if (ip.transport() instanceof TransportHeader.Icmp icmp) {
-      return "ICMP "
-          + (ip.src() instanceof Inet4Address ? ICMP_TYPES : ICMP6_TYPES)
-              .getOrDefault(icmp.type(), "type " + icmp.type());
-    } else if (ip.transport() instanceof NeighbourSolicitation request) {
-      return "neighbour solicitation for " + toAddrString(request.target());
-    } else if (ip.transport() instanceof NeighbourAdvertisement reply) {
-      return "neighbour advertisement of " + toAddrString(reply.target());
-    }
-    return "protocol " + ip.protocol();
+    return switch (ip.transport()) {
+      case TransportHeader.Ports ports ->
+          (ip.protocol() == TCP ? "TCP " : "UDP ") + ports.src() + " > " + ports.dst();
+      case TransportHeader.Icmp icmp ->
+          "ICMP "
+              + (ip.src() instanceof Inet4Address ? ICMP_TYPES : ICMP6_TYPES)
+                  .getOrDefault(icmp.type(), "type " + icmp.type());
+      case NeighbourSolicitation request ->
+          "neighbour solicitation for " + toAddrString(request.target());
+      case NeighbourAdvertisement reply ->
+          "neighbour advertisement of " + toAddrString(reply.target());
+      default -> "protocol " + ip.protocol();
+    };
   }
 }

@@ -156,69 +156,57 @@ public final class Pipeline {
 
   /** Applies an action. Returns false if the time to live has expired, which ends its list. */
   private boolean execute(Action action) {
-    if (action instanceof Action.Output output) {
-      output(output.port());
-    } else if (action instanceof Action.Bundle bundle) {
-      tables.member(bundle, packet).ifPresent(this::output);
-    } else if (action instanceof Action.DecrementTtl) {
-      return decrement(Field.IP_TTL);
-    } else if (action instanceof Action.DecrementMplsTtl) {
-      return decrement(Field.MPLS_TTL);
-    } else if (action instanceof Action.ToGroup to) {
-      for (Group.Bucket bucket : tables.buckets(to.group(), packet.frame())) {
-        onCopy(() -> execute(ActionSet.inOrder(bucket.actions())));
+    switch (action) {
+      case Action.Output output -> output(output.port());
+      case Action.Bundle bundle -> tables.member(bundle, packet).ifPresent(this::output);
+      case Action.DecrementTtl _ -> {
+        return decrement(Field.IP_TTL);
       }
-    } else if (action instanceof Action.Resubmit resubmit) {
-      resubmit(resubmit);
-    } else if (action instanceof Action.Conntrack conntrack) {
-      track(conntrack);
-    } else if (action instanceof Action.Push push) {
-      stack.push(packet.low(push.register()));
-    } else if (action instanceof Action.Pop pop) {
-      packet = stack.isEmpty() ? packet : packet.with(pop.register().is(stack.pop()));
-    } else if (action instanceof Action.Exit) {
-      hasExited = true;
-    } else if (action instanceof Action.ClearActions) {
-      actionSet = List.of();
-    } else if (action instanceof Action.WriteActions write) {
-      actionSet = Stream.concat(actionSet.stream(), write.actions().stream()).toList();
-    } else {
-      packet = rewrite(packet, action);
+      case Action.DecrementMplsTtl _ -> {
+        return decrement(Field.MPLS_TTL);
+      }
+      case Action.ToGroup to -> {
+        for (Group.Bucket bucket : tables.buckets(to.group(), packet.frame())) {
+          onCopy(() -> execute(ActionSet.inOrder(bucket.actions())));
+        }
+      }
+      case Action.Resubmit resubmit -> resubmit(resubmit);
+      case Action.Conntrack conntrack -> track(conntrack);
+      case Action.Push push -> stack.push(packet.low(push.register()));
+      case Action.Pop pop ->
+          packet = stack.isEmpty() ? packet : packet.with(pop.register().is(stack.pop()));
+      case Action.Exit _ -> hasExited = true;
+      case Action.ClearActions _ -> actionSet = List.of();
+      case Action.WriteActions write ->
+          actionSet = Stream.concat(actionSet.stream(), write.actions().stream()).toList();
+      default -> packet = rewrite(packet, action);
     }
     return true;
   }
 
   /** Returns the packet after an action that only changes it. */
   public static PacketFields rewrite(PacketFields packet, Action action) {
-    if (action instanceof Action.SetField set) {
-      return packet.with(set.field());
-    } else if (action instanceof Action.WriteMetadata write) {
-      return packet.with(
-          Field.METADATA.is(packet.low(Field.METADATA) & ~write.mask() | write.value()));
-    } else if (action instanceof Action.Load load) {
-      return write(packet, load.to(), BigInteger.valueOf(load.value()));
-    } else if (action instanceof Action.Move move) {
-      return write(packet, move.to(), move.from().read(packet.get(move.from().field())));
-    } else if (action instanceof Action.SetTtl set) {
-      return packet.with(Field.IP_TTL.is(set.ttl()));
-    } else if (action instanceof Action.SetMplsTtl set) {
-      return packet.with(Field.MPLS_TTL.is(set.ttl()));
-    } else if (action instanceof Action.CopyTtlIn || action instanceof Action.CopyTtlOut) {
-      return packet.copyTtl(action instanceof Action.CopyTtlOut);
-    } else if (action instanceof Action.PushVlan push) {
-      return packet.pushVlan(push.etherType());
-    } else if (action instanceof Action.PopVlan) {
-      return packet.popVlan();
-    } else if (action instanceof Action.PushMpls push) {
-      return packet.pushMpls(push.etherType());
-    } else if (action instanceof Action.PopMpls pop) {
-      return packet.popMpls(pop.etherType());
-    } else if (action instanceof Action.PushPbb push) {
-      return packet.pushPbb(push.etherType());
-    } else if (action instanceof Action.PopPbb) {
-      return packet.popPbb();
-    }
-    return action instanceof Action.ClearConntrack ? untracked(packet) : packet;
+    return switch (action) {
+      case Action.SetField set -> packet.with(set.field());
+      case Action.WriteMetadata write ->
+          packet.with(
+              Field.METADATA.is(packet.low(Field.METADATA) & ~write.mask() | write.value()));
+      case Action.Load load -> write(packet, load.to(), BigInteger.valueOf(load.value()));
+      case Action.Move move ->
+          write(packet, move.to(), move.from().read(packet.get(move.from().field())));
+      case Action.SetTtl set -> packet.with(Field.IP_TTL.is(set.ttl()));
+      case Action.SetMplsTtl set -> packet.with(Field.MPLS_TTL.is(set.ttl()));
+      case Action.CopyTtlIn _, Action.CopyTtlOut _ ->
+          packet.copyTtl(action instanceof Action.CopyTtlOut);
+      case Action.PushVlan push -> packet.pushVlan(push.etherType());
+      case Action.PopVlan _ -> packet.popVlan();
+      case Action.PushMpls push -> packet.pushMpls(push.etherType());
+      case Action.PopMpls pop -> packet.popMpls(pop.etherType());
+      case Action.PushPbb push -> packet.pushPbb(push.etherType());
+      case Action.PopPbb _ -> packet.popPbb();
+      case Action.ClearConntrack _ -> untracked(packet);
+      default -> packet;
+    };
   }
 
   private static PacketFields write(PacketFields packet, FieldSlice to, BigInteger value) {

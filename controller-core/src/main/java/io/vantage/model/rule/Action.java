@@ -249,14 +249,13 @@ public sealed interface Action {
 
   /** Returns the field that this action overwrites, if it is a set-field, load, move or pop. */
   default Optional<Field> writtenField() {
-    if (this instanceof SetField set) {
-      return Optional.of(set.field().field());
-    } else if (this instanceof Load load) {
-      return Optional.of(load.to().field());
-    } else if (this instanceof Pop pop) {
-      return Optional.of(pop.register());
-    }
-    return this instanceof Move move ? Optional.of(move.to().field()) : Optional.empty();
+    return switch (this) {
+      case SetField set -> Optional.of(set.field().field());
+      case Load load -> Optional.of(load.to().field());
+      case Pop pop -> Optional.of(pop.register());
+      case Move move -> Optional.of(move.to().field());
+      default -> Optional.empty();
+    };
   }
 
   private static void checkTtl(int ttl) {

@@ -112,7 +112,7 @@ public final class Drain {
           }
         });
     // No event says that the state has become stale, or that the members have changed.
-    var unused = thread.scheduleWithFixedDelay(checks::wake, 0, 1, TimeUnit.SECONDS);
+    var _ = thread.scheduleWithFixedDelay(checks::wake, 0, 1, TimeUnit.SECONDS);
   }
 
   /** Starts the leadership transfers that are due, and returns whether any may follow. */

@@ -80,16 +80,19 @@ public final class MoveRequest implements NetworkListener {
 
   @Override
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
-    if (event instanceof MoveEnded ended && ended.move().dpid().equals(dpid)) {
-      endedMovesByIndex.put(index, ended);
-      completeIfEnded();
-    } else if (event instanceof MoveChanged change && change.move().dpid().equals(dpid)) {
-      lastChangeIndex = index;
-    } else if (event instanceof NetworkEvent.PartitionRestored && partition.isSystem()) {
-      lastChangeIndex = -1;
-      if (index >= beginIndex) {
-        completeFromView();
+    switch (event) {
+      case MoveEnded ended when ended.move().dpid().equals(dpid) -> {
+        endedMovesByIndex.put(index, ended);
+        completeIfEnded();
       }
+      case MoveChanged change when change.move().dpid().equals(dpid) -> lastChangeIndex = index;
+      case NetworkEvent.PartitionRestored _ when partition.isSystem() -> {
+        lastChangeIndex = -1;
+        if (index >= beginIndex) {
+          completeFromView();
+        }
+      }
+      default -> {}
     }
   }
 

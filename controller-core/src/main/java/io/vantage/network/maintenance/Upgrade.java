@@ -59,7 +59,7 @@ public final class Upgrade {
       readyChecks.set(0);
       return;
     }
-    var unused =
+    var _ =
         cluster
             .supportedLevels()
             .thenCompose(levels -> isDue(levels) ? finish(cluster, false) : completedFuture(null))

@@ -58,7 +58,7 @@ sealed interface MoveState {
     }
 
     boolean hasAllParts() {
-      return parts.get(parts.size() - 1).last();
+      return parts.getLast().last();
     }
 
     Staged plus(StageSwitch part) {

@@ -214,14 +214,12 @@ final class PartitionState {
 
   private void applyIfRevisionMatches(IfRevision conditional) {
     ForSwitch command = conditional.command();
-    if (command instanceof NetworkCommand.PutGroup put) {
-      requireRevision(conditional, groups, put.group().id());
-    } else if (command instanceof NetworkCommand.RemoveGroup remove) {
-      requireRevision(conditional, groups, remove.id());
-    } else if (command instanceof NetworkCommand.PutMeter put) {
-      requireRevision(conditional, meters, put.meter().id());
-    } else if (command instanceof NetworkCommand.RemoveMeter remove) {
-      requireRevision(conditional, meters, remove.id());
+    switch (command) {
+      case NetworkCommand.PutGroup put -> requireRevision(conditional, groups, put.group().id());
+      case NetworkCommand.RemoveGroup remove -> requireRevision(conditional, groups, remove.id());
+      case NetworkCommand.PutMeter put -> requireRevision(conditional, meters, put.meter().id());
+      case NetworkCommand.RemoveMeter remove -> requireRevision(conditional, meters, remove.id());
+      default -> {}
     }
     dispatch(command);
   }

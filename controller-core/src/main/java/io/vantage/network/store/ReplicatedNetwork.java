@@ -122,22 +122,25 @@ public final class ReplicatedNetwork implements Network {
 
   private CompletableFuture<Committed> propose(
       NetworkCommand command, byte[] update, boolean mayLinger) {
-    if (command instanceof NetworkCommand.ForSwitch forSwitch) {
-      return queue(forSwitch.dpid()).submit(forSwitch, update, mayLinger);
-    } else if (command instanceof NetworkCommand.AssignSwitch assign) {
-      requirePartition(assign.dpid(), assign.partition());
-    } else if (command instanceof NetworkCommand.BeginMove move) {
-      requirePartition(move.dpid(), move.to());
-    } else if (command instanceof NetworkCommand.ForPartition forPartition) {
-      if (command instanceof NetworkCommand.ForKey entry && view.isMisaddressed(entry)) {
-        throw new CommandRejectedException(
-            "entry %s belongs to partition %s, not %s. Send the change again"
-                .formatted(entry.key().key(), view.partitionOf(entry.key()), entry.partition()));
+    switch (command) {
+      case NetworkCommand.ForSwitch forSwitch -> {
+        return queue(forSwitch.dpid()).submit(forSwitch, update, mayLinger);
       }
-      return cluster.partition(forPartition.partition()).propose(update);
-    } else if (command instanceof NetworkCommand.ForMove) {
-      throw new IllegalArgumentException(
-          command.getClass().getSimpleName() + " may only be proposed by the move driver");
+      case NetworkCommand.AssignSwitch assign ->
+          requirePartition(assign.dpid(), assign.partition());
+      case NetworkCommand.BeginMove move -> requirePartition(move.dpid(), move.to());
+      case NetworkCommand.ForPartition forPartition -> {
+        if (command instanceof NetworkCommand.ForKey entry && view.isMisaddressed(entry)) {
+          throw new CommandRejectedException(
+              "entry %s belongs to partition %s, not %s. Send the change again"
+                  .formatted(entry.key().key(), view.partitionOf(entry.key()), entry.partition()));
+        }
+        return cluster.partition(forPartition.partition()).propose(update);
+      }
+      case NetworkCommand.ForMove _ ->
+          throw new IllegalArgumentException(
+              command.getClass().getSimpleName() + " may only be proposed by the move driver");
+      default -> {}
     }
     return cluster.partition(PartitionId.SYSTEM).propose(update);
   }

@@ -67,7 +67,7 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports, Optional<Turn> turn
         .forward(
             actions,
             () -> {
-              var unused = output.getAsBoolean();
+              var _ = output.getAsBoolean();
             });
     return handle.isActive();
   }

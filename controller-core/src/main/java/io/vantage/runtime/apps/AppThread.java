@@ -303,7 +303,7 @@ final class AppThread {
 
   /** Waits until the last call has returned after {@link #close}, but not longer than this. */
   void awaitEnd(Duration timeout) {
-    var unused = Uninterruptibles.awaitTerminationUninterruptibly(worker, timeout);
+    var _ = Uninterruptibles.awaitTerminationUninterruptibly(worker, timeout);
   }
 
   private void runTimed(Runnable code) {

@@ -288,7 +288,7 @@ public final class Composer implements InternalApp {
             check.accept(rule -> rule.dpid().equals(changed.entry().rule().dpid()));
           }
         });
-    var unused = done.whenComplete((none, error) -> subscription.close());
+    var _ = done.whenComplete((none, error) -> subscription.close());
     check.accept(any -> true);
     started.orElseThrow().context.schedule(IN_FORCE_TIMEOUT, () -> done.complete(null));
     return done;

@@ -178,7 +178,7 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   @Override
   public NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> onSwitches) {
     if (!app.isBuiltIn()) {
-      var unused = commits.claimTable();
+      var _ = commits.claimTable();
     }
     return registrations.track(
         app.apps.composer.requests.add(app, Stage.FORWARDING, match, onSwitches));

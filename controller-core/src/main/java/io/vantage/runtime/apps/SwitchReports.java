@@ -67,21 +67,25 @@ final class SwitchReports {
 
   /** Returns the refusal that an event shows, if it is about a stored entry of this app. */
   Optional<Refusal> refusalIn(NetworkEvent event) {
-    if (event instanceof NetworkEvent.FlowChanged flow
-        && isRefused(flow.change(), flow.entry(), flow.entry().rule().owner())) {
-      FlowRule rule = flow.entry().rule();
-      return refusal(rule.dpid(), "rule " + RuleText.text(rule), flow.entry());
-    } else if (event instanceof NetworkEvent.GroupChanged changed
-        && isRefused(changed.change(), changed.entry(), changed.entry().group().owner())) {
-      Group group = changed.entry().group();
-      return refusal(
-          group.dpid(), "group " + Integer.toUnsignedString(group.id()), changed.entry());
-    } else if (event instanceof NetworkEvent.MeterChanged changed
-        && isRefused(changed.change(), changed.entry(), changed.entry().meter().owner())) {
-      Meter meter = changed.entry().meter();
-      return refusal(meter.dpid(), "meter " + meter.id(), changed.entry());
-    }
-    return Optional.empty();
+    return switch (event) {
+      case NetworkEvent.FlowChanged flow
+          when isRefused(flow.change(), flow.entry(), flow.entry().rule().owner()) -> {
+        FlowRule rule = flow.entry().rule();
+        yield refusal(rule.dpid(), "rule " + RuleText.text(rule), flow.entry());
+      }
+      case NetworkEvent.GroupChanged changed
+          when isRefused(changed.change(), changed.entry(), changed.entry().group().owner()) -> {
+        Group group = changed.entry().group();
+        yield refusal(
+            group.dpid(), "group " + Integer.toUnsignedString(group.id()), changed.entry());
+      }
+      case NetworkEvent.MeterChanged changed
+          when isRefused(changed.change(), changed.entry(), changed.entry().meter().owner()) -> {
+        Meter meter = changed.entry().meter();
+        yield refusal(meter.dpid(), "meter " + meter.id(), changed.entry());
+      }
+      default -> Optional.empty();
+    };
   }
 
   private boolean isRefused(NetworkEvent.Change change, DesiredEntry entry, String owner) {

@@ -57,7 +57,7 @@ public final class Conflicts {
   /** Forgets the conflicts of an app, because it may have changed. */
   public void forget(String app) {
     for (Conflict old : Iterables.filter(all(), conflict -> conflict.involves(app))) {
-      var unused =
+      var _ =
           records.compareAndSet(
               key(old.winner, old.loser), NetworkCommand.PutState.ANY_VERSION, Optional.empty());
     }
@@ -120,7 +120,7 @@ public final class Conflicts {
       String message =
           "%s and %s forward some packets differently on switch %s. The %s of %1$s wins over the %s of %2$s. Apps win in alphabetical order, and over intents and table 5"
               .formatted(winner, loser, dpid, winning, losing);
-      var unused =
+      var _ =
           records
               .compareAndSet(
                   key,

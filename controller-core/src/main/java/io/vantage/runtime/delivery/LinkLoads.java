@@ -98,7 +98,7 @@ public final class LinkLoads {
     if (firstLoads.isEmpty()) {
       CompletableFuture<Void> ready = new CompletableFuture<>();
       firstLoads = Optional.of(ready);
-      var unused = readCounters();
+      var _ = readCounters();
       after(FIRST_INTERVAL, () -> readCounters().thenRun(() -> ready.complete(null)));
       after(FIRST_INTERVAL.plus(INTERVAL), this::repeat);
     }
@@ -111,7 +111,7 @@ public final class LinkLoads {
       firstLoads = Optional.empty();
       samples.clear();
     } else {
-      var unused = readCounters();
+      var _ = readCounters();
       after(INTERVAL, this::repeat);
     }
   }

@@ -210,12 +210,11 @@ public final class PacketRouter {
   }
 
   private void deliverLocally(ForwardedPacket forwarded, SwitchHandle handle) {
-    if (forwarded instanceof Arrival arrival) {
-      handle.onEventLoop(() -> handle.deliver(arrival.packet()));
-    } else if (forwarded instanceof Departure departure) {
-      handle.packetOut(departure.frame(), List.of(new Action.Output(departure.port().port())));
-    } else if (forwarded instanceof Broadcast broadcast) {
-      sendOutOfEdgePorts(handle, broadcast);
+    switch (forwarded) {
+      case Arrival arrival -> handle.onEventLoop(() -> handle.deliver(arrival.packet()));
+      case Departure departure ->
+          handle.packetOut(departure.frame(), List.of(new Action.Output(departure.port().port())));
+      case Broadcast broadcast -> sendOutOfEdgePorts(handle, broadcast);
     }
   }
 

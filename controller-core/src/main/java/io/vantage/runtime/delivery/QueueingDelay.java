@@ -62,7 +62,7 @@ final class QueueingDelay {
       isEchoInFlight = true;
       echoSentNanos = now;
       packetsSinceEcho = 0;
-      var unused = echo.get().whenComplete((rtt, error) -> onEchoEnded(error == null));
+      var _ = echo.get().whenComplete((rtt, error) -> onEchoEnded(error == null));
     }
 
     return Duration.ofNanos(

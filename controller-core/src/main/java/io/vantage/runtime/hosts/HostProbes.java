@@ -234,7 +234,7 @@ public final class HostProbes {
     if (!answer.isDone()) {
       // A failed echo request means that the switch is overloaded or gone, so the host may well be
       // there.
-      var unused =
+      var _ =
           sw.channel
               .echo()
               .thenCompose(roundTrip -> sw.channel.echo())

@@ -148,7 +148,7 @@ public final class ReplyProbes {
     CompletableFuture<Optional<Reply>> reply =
         pending.computeIfAbsent(capture.key(), key -> new CompletableFuture<>());
     List<Action> toHost = List.of(new Action.Output(request.host.location().port()));
-    var unused =
+    var _ =
         sw.channel
             .sendAndConfirm(List.of())
             .thenRun(() -> repeat(() -> sw.packetOut(request.frame(), toHost), ATTEMPTS, reply));
@@ -169,7 +169,7 @@ public final class ReplyProbes {
       reply.complete(Optional.empty());
     } else if (!reply.isDone()) {
       send.run();
-      var unused = Async.after(INTERVAL).thenRun(() -> repeat(send, attempts - 1, reply));
+      var _ = Async.after(INTERVAL).thenRun(() -> repeat(send, attempts - 1, reply));
     }
   }
 

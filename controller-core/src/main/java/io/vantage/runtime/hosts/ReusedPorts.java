@@ -94,7 +94,7 @@ public final class ReusedPorts {
   private void heard(EthernetFrame frame, Link link, Topology topology, Switch from) {
     if (frame.dst().equals(Frames.CONTROLLER) || keepsSending(frame.src(), link, topology)) {
       if (forgotten.add(link)) {
-        var unused = network.submit(KnownLinks.forget(link, network.view()));
+        var _ = network.submit(KnownLinks.forget(link, network.view()));
       }
     } else {
       frame.sourceAddress().ifPresent(address -> ask(link, address, frame, from));

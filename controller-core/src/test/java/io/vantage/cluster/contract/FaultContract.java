@@ -174,7 +174,7 @@ public abstract class FaultContract extends Contract {
       ReplicaId follower = cluster.follower(P1);
       PartitionLog away = cluster.log(follower, P1);
       network.isolate(follower, cluster.ids());
-      var unused = away.propose(RecordingMachine.update("sent"));
+      var _ = away.propose(RecordingMachine.update("sent"));
       Awaitility.await().atMost(SOON).until(() -> away.leadership().leader().isEmpty());
       assertThatThrownBy(() -> away.propose(RecordingMachine.update("early")).join())
           .hasCauseInstanceOf(TimeoutException.class);

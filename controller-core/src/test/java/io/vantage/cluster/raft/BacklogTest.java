@@ -47,7 +47,7 @@ class BacklogTest {
   private static RaftReplica relaunchStuck(
       LocalCluster cluster, ReplicaId replica, CountDownLatch free) {
     applyNothingUntil(free, cluster);
-    var unused = cluster.launch(replica);
+    var _ = cluster.launch(replica);
     return cluster.at(replica).engine(P1).replica;
   }
 

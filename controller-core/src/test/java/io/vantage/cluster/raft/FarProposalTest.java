@@ -131,7 +131,7 @@ class FarProposalTest {
       PartitionLog log = cluster.log(leader, P1);
       Uninterruptibles.sleepUninterruptibly(TO_NOTICE_THE_DISTANCE);
       for (int i = 0; i < 400; i++) {
-        var unused = propose(log, "u" + i);
+        var _ = propose(log, "u" + i);
         Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(5));
       }
       propose(log, "last").join();

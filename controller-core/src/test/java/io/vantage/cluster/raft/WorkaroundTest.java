@@ -429,7 +429,7 @@ class WorkaroundTest {
 
   private static void send(
       LocalCluster cluster, ReplicaId to, ReplicaId from, AppendRequest request) {
-    var unused = cluster.at(to).messaging.receive(from, "raft/p1-append", WIRE.encode(request));
+    var _ = cluster.at(to).messaging.receive(from, "raft/p1-append", WIRE.encode(request));
   }
 
   @Test

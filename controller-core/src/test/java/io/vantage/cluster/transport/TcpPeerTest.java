@@ -92,8 +92,7 @@ class TcpPeerTest {
     Replica here = new Replica(new ReplicaId("r1"), "127.0.0.73", 25_873);
     Replica there = new Replica(new ReplicaId("r2"), "127.0.0.74", 25_873);
     Transport tcp = new TcpTransport();
-    try (Transport.Endpoint ignored =
-        tcp.open(here.id(), List.of(here, there), new InvariantChecker())) {
+    try (Transport.Endpoint _ = tcp.open(here.id(), List.of(here, there), new InvariantChecker())) {
       try (Transport.Endpoint caller =
           tcp.open(there.id(), List.of(here, there), new InvariantChecker())) {
         assertThat(caller.request(here.id(), "echo", new byte[1], TIMEOUT)).succeedsWithin(TIMEOUT);

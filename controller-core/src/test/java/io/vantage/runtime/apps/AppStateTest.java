@@ -205,7 +205,7 @@ class AppStateTest {
             word -> {
               if (word.equals("old")) {
                 reading.countDown();
-                var unused = Uninterruptibles.awaitUninterruptibly(overtaken, 300, MILLISECONDS);
+                var _ = Uninterruptibles.awaitUninterruptibly(overtaken, 300, MILLISECONDS);
               }
               return word;
             });
@@ -221,7 +221,7 @@ class AppStateTest {
     first.start();
     await().until(() -> reading.getCount() == 0);
 
-    var unused = plain.put("a", "new");
+    var _ = plain.put("a", "new");
 
     await().until(() -> !first.isAlive() && notified.contains("new"));
     assertThat(notified).last().isEqualTo("new");

@@ -341,7 +341,7 @@ class IsolationTest {
               var map = context.map("words", word -> word, word -> word);
               map.put("a", "b").thenRun(() -> threads.add(threadName()));
               map.put("c", "d").join();
-              var unused =
+              var _ =
                   context
                       .network()
                       .subscribe((partition, index, event) -> threads.add(threadName()));

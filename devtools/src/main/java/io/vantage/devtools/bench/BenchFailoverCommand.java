@@ -115,7 +115,7 @@ public final class BenchFailoverCommand extends LocalCommand {
       EmulatedHost to = hosts.get((i + 1) % hosts.size());
       LongestGap gap = new LongestGap();
       gaps.add(gap);
-      var unused =
+      var _ =
           timer.scheduleAtFixedRate(
               () -> from.requestArp(to.address(), PACKET_TIMEOUT).thenRun(gap::answered),
               0,

@@ -227,7 +227,7 @@ final class ApiClients {
         number < RESOURCES / 2
             ? add ? new NetworkCommand.PutGroup(group) : new NetworkCommand.RemoveGroup(dpid, 1)
             : add ? new NetworkCommand.PutMeter(meter) : new NetworkCommand.RemoveMeter(dpid, 1);
-    var unused = replica.controller().network().submit(command);
+    var _ = replica.controller().network().submit(command);
   }
 
   private void change(SimulatedReplica replica, int number, boolean add) {

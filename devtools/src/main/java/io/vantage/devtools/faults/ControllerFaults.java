@@ -128,7 +128,7 @@ final class ControllerFaults {
     call(
         faults.replica(fault.one()),
         api -> {
-          var unused = api.network().submit(new NetworkCommand.BeginMove(dpid, to));
+          var _ = api.network().submit(new NetworkCommand.BeginMove(dpid, to));
           PartitionId from = api.network().view().partitionOf(dpid).orElse(to);
           Kind leaderFault =
               List.of(Kind.TRANSFER, Kind.ISOLATE_LEADER, Kind.KILL_LEADER).get(fault.one() % 3);
@@ -161,7 +161,7 @@ final class ControllerFaults {
             0,
             api -> {
               try {
-                var unused =
+                var _ =
                     new AppMaps(api.network())
                         .forWriting(app, map)
                         .compareAndSet("note", PutState.ANY_VERSION, Optional.of("x"));

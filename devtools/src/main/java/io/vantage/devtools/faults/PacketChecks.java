@@ -166,7 +166,7 @@ final class PacketChecks {
    * pass.
    */
   List<String> problemsOfIntent() {
-    var unused = probe(ALLOWED, 1);
+    var _ = probe(ALLOWED, 1);
     return Stream.of(new Datagram(0, 2, ALLOWED), new Datagram(2, 0, ALLOWED))
         .filter(each -> arrivals.count(each) != 1)
         .map(each -> each + " is not protected")

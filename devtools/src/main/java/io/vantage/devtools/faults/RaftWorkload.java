@@ -166,7 +166,7 @@ final class RaftWorkload implements Workload {
         () -> {
           byte[] update =
               ledger.newUpdate(replica.id() + "-" + replica.process() + "-" + caller, bytes);
-          var unused =
+          var _ =
               replica
                   .cluster()
                   .partition(partition)
@@ -239,7 +239,7 @@ final class RaftWorkload implements Workload {
     history.add(cutOff + " stay cut off");
     List<Block> blocks = world.links.around(cutOff);
     world.links.set(blocks, true);
-    boolean unused = awaitProgress(majority) && await(() -> leaders(cutOff));
+    var _ = awaitProgress(majority) && await(() -> leaders(cutOff));
     world.links.set(blocks, false);
   }
 
@@ -284,7 +284,7 @@ final class RaftWorkload implements Workload {
             Health.of(hung, true).ready()
                 ? List.of(id + " is healthy, although its disk hangs")
                 : List.of();
-    boolean unused = awaitProgress(world.links.others(id)) && await(silence);
+    var _ = awaitProgress(world.links.others(id)) && await(silence);
   }
 
   /** Checks that a cluster whose disks are all slow still commits, and can replace its leader. */
@@ -301,7 +301,7 @@ final class RaftWorkload implements Workload {
           .leader(PartitionId.SYSTEM)
           .filter(ids::remove)
           .ifPresent(id -> world.kill(id, true));
-      boolean unused = awaitCommit(ids);
+      var _ = awaitCommit(ids);
     }
   }
 
@@ -311,7 +311,7 @@ final class RaftWorkload implements Workload {
     Map<String, CompletableFuture<Integer>> attempts = new HashMap<>();
     return world.awaitNo(
         () -> {
-          List<String> unused = uncommitted(ids, attempts);
+          var _ = uncommitted(ids, attempts);
           return ids.stream()
               .filter(id -> position(id, PartitionId.SYSTEM) <= before)
               .map(id -> id + " applies nothing")

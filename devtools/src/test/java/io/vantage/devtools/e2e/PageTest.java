@@ -222,7 +222,7 @@ class PageTest {
         TIMEOUT,
         () -> {
           for (int i = 0; i < 10; i++) {
-            var unused = hosts.get(0).ping(hosts.get(5).address(), PING);
+            var _ = hosts.get(0).ping(hosts.get(5).address(), PING);
           }
           return map.has("load-1") && map.hasTexts(1, "[\\d.]+ kbit.s(, \\d+ ms)?");
         });

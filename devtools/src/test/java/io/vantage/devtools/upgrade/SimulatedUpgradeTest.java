@@ -88,7 +88,7 @@ class SimulatedUpgradeTest {
               .hasMessageContaining("r3 does not answer");
           ready.get("r1").finishUpgrade(true).join();
           AnyReplica late = create(OLD);
-          var unused = start("r3", late);
+          var _ = start("r3", late);
           simulation.sleep(LOAD);
           assertThat(late.faults()).isNotEmpty().allMatch(why -> why.contains("has stopped here"));
           ready.get("r1").put("meanwhile").join();
@@ -174,7 +174,7 @@ class SimulatedUpgradeTest {
       return;
     }
     String key = "key-" + number;
-    var unused =
+    var _ =
         Iterables.get(ready.values(), number % ready.size())
             .put(key)
             .whenComplete((done, error) -> {

@@ -57,7 +57,7 @@ final class Admission {
     Deadline limit =
         new Deadline(next.channel.eventLoop(), MAX_SETUP_TIME, () -> done.complete(null));
     next.channel.closeFuture().addListener(closed -> done.complete(null));
-    var unused =
+    var _ =
         done.thenRun(() -> {
           limit.cancel();
           finished();

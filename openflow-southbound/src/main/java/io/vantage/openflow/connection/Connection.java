@@ -332,7 +332,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   public boolean hasBundles() {
     if (!askedForBundles && version == OpenFlowVersion.OF_1_3) {
       askedForBundles = true;
-      var unused = transactions.tryBundle().thenRun(() -> hasBundles = true);
+      var _ = transactions.tryBundle().thenRun(() -> hasBundles = true);
     }
     return hasBundles;
   }

@@ -117,7 +117,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
       SslHandler tls = context.pipeline().get(SslHandler.class);
       Future<?> isOpen = tls == null ? context.newSucceededFuture() : tls.handshakeFuture();
       isOpen.addListener(open -> {
-        var unused =
+        var _ =
             new Deadline(context.executor(), HELLO_DELAY, () -> sendHello(OpenFlowVersion.OF_1_3));
       });
     }
@@ -135,7 +135,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   public void handlerAdded(ChannelHandlerContext context) {
     connection.server.handshakes.addAndGet(isNew ? 1 : 0);
     Duration timeout = connection.server.settings.timeouts().handshake();
-    var unused = new Deadline(context.executor(), timeout, () -> checkTimeout(timeout.toMillis()));
+    var _ = new Deadline(context.executor(), timeout, () -> checkTimeout(timeout.toMillis()));
   }
 
   private void checkTimeout(long timeoutMillis) {

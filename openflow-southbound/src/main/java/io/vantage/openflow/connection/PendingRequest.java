@@ -130,7 +130,7 @@ abstract class PendingRequest<T> {
       this.type = type;
       this.dpid = dpid;
       this.memoryUse = memoryUse;
-      var unused = future.whenComplete((all, error) -> memoryUse.setBytes(0));
+      var _ = future.whenComplete((all, error) -> memoryUse.setBytes(0));
     }
 
     @Override

@@ -144,7 +144,7 @@ final class Transactions {
     int id = nextXid.getAndIncrement();
     Parts<T> parts = new Parts<>(type, dpid, memory.newAllocation(() -> onEvicted(id)));
     // The caller may cancel the request.
-    var unused = parts.future.whenComplete((all, error) -> remove(id));
+    var _ = parts.future.whenComplete((all, error) -> remove(id));
     return request(id, parts, (xid, out) -> type.writeRequest(version, xid, out));
   }
 
@@ -276,7 +276,7 @@ final class Transactions {
    * request, and most do so only after they have processed the earlier messages.
    */
   private void confirmByGetConfig(int barrier, Batch batch) {
-    var unused =
+    var _ =
         request(
                 MessageType.GET_CONFIG_REPLY,
                 (xid, out) ->

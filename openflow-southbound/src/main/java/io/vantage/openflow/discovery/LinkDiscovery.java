@@ -149,19 +149,24 @@ public final class LinkDiscovery implements DiscoveredPorts {
 
   /** Handles a change of the replicated network state. Called on the apply threads. */
   public void onEvent(NetworkEvent event) {
-    if (event instanceof NetworkEvent.SwitchChanged changed) {
-      boolean present = changed.change() == NetworkEvent.Change.PUT;
-      trackSince(connectedSince, changed.sw().id(), present && changed.sw().connected());
-    } else if (event instanceof NetworkEvent.PortChanged changed) {
-      boolean present = changed.change() == NetworkEvent.Change.PUT;
-      trackSince(upSince, changed.port().connectPoint(), present && changed.port().up());
-    } else if (event instanceof NetworkEvent.PartitionRestored) {
-      // The snapshot does not show whether a port went down and came up again meanwhile.
-      connectedSince.clear();
-      upSince.clear();
-      Topology topology = network.view().topology();
-      topology.switches().forEach((id, sw) -> trackSince(connectedSince, id, sw.connected()));
-      topology.ports().forEach((location, port) -> trackSince(upSince, location, port.up()));
+    switch (event) {
+      case NetworkEvent.SwitchChanged changed -> {
+        boolean present = changed.change() == NetworkEvent.Change.PUT;
+        trackSince(connectedSince, changed.sw().id(), present && changed.sw().connected());
+      }
+      case NetworkEvent.PortChanged changed -> {
+        boolean present = changed.change() == NetworkEvent.Change.PUT;
+        trackSince(upSince, changed.port().connectPoint(), present && changed.port().up());
+      }
+      case NetworkEvent.PartitionRestored _ -> {
+        // The snapshot does not show whether a port went down and came up again meanwhile.
+        connectedSince.clear();
+        upSince.clear();
+        Topology topology = network.view().topology();
+        topology.switches().forEach((id, sw) -> trackSince(connectedSince, id, sw.connected()));
+        topology.ports().forEach((location, port) -> trackSince(upSince, location, port.up()));
+      }
+      default -> {}
     }
   }
 

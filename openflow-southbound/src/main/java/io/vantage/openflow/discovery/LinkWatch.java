@@ -1,6 +1,5 @@
 package io.vantage.openflow.discovery;
 
-import com.google.common.primitives.Longs;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.Backoff;
 import io.vantage.model.ConnectPoint;
@@ -151,7 +150,7 @@ final class LinkWatch {
       long lateMillis = isUnderInvestigation ? now - heardMillis - period().toMillis() : 0;
       slackMillis = Math.max(slackMillis * 7 / 8, Math.min(2 * lateMillis, MAX_SLACK_MILLIS));
       heardMillis = now;
-      crossingMillis = Longs.constrainToRange(ageMillis, MIN_CROSSING_MILLIS, MAX_CROSSING_MILLIS);
+      crossingMillis = Math.clamp(ageMillis, MIN_CROSSING_MILLIS, MAX_CROSSING_MILLIS);
       everHeard = true;
 
       isUnderInvestigation = false;

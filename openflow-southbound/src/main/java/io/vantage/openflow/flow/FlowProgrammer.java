@@ -149,17 +149,19 @@ public final class FlowProgrammer {
       egressChanged.set(true);
       wake();
     }
-    if (event instanceof NetworkEvent.FlowChanged flow) {
-      onEntryChanged(flow.entry().rule().key(), flow.change(), flow.entry());
-    } else if (event instanceof NetworkEvent.GroupChanged group) {
-      onEntryChanged(
-          new Resource.Key(true, group.entry().group().id()), group.change(), group.entry());
-    } else if (event instanceof NetworkEvent.MeterChanged meter) {
-      onEntryChanged(
-          new Resource.Key(false, meter.entry().meter().id()), meter.change(), meter.entry());
-    } else if (event instanceof NetworkEvent.PartitionRestored restored
-        && view.partitionOf(dpid).equals(Optional.of(restored.partition()))) {
-      context.run(this::start);
+    switch (event) {
+      case NetworkEvent.FlowChanged flow ->
+          onEntryChanged(flow.entry().rule().key(), flow.change(), flow.entry());
+      case NetworkEvent.GroupChanged group ->
+          onEntryChanged(
+              new Resource.Key(true, group.entry().group().id()), group.change(), group.entry());
+      case NetworkEvent.MeterChanged meter ->
+          onEntryChanged(
+              new Resource.Key(false, meter.entry().meter().id()), meter.change(), meter.entry());
+      case NetworkEvent.PartitionRestored restored
+          when view.partitionOf(dpid).equals(Optional.of(restored.partition())) ->
+          context.run(this::start);
+      default -> {}
     }
   }
 

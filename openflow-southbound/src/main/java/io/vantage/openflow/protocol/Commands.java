@@ -59,27 +59,34 @@ public final class Commands {
     boolean v10 = version == OpenFlowVersion.OF_1_0;
     int start = out.writerIndex();
     try {
-      if (message instanceof FlowMod mod) {
-        MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
-        write(mod, v10, out);
-      } else if (message instanceof PacketOut packet) {
-        MessageType.begin(version, MessageType.PACKET_OUT, xid, out);
-        write(packet, v10, out);
-      } else if (message instanceof DeleteByCookie clear) {
-        check(!v10 || clear.equals(DeleteByCookie.ALL), "OpenFlow 1.0 has no cookie masks");
-        MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
-        write(clear, v10, out);
-      } else if (message instanceof GroupMod mod) {
-        check(!v10, "OpenFlow 1.0 has no groups");
-        MessageType.begin(version, MessageType.GROUP_MOD, xid, out);
-        write(mod, out);
-      } else if (message instanceof MeterMod mod) {
-        check(!v10, "OpenFlow 1.0 has no meters");
-        MessageType.begin(version, MessageType.METER_MOD, xid, out);
-        write(mod, out);
-      } else if (message instanceof PortMod mod) {
-        MessageType.begin(version, MessageType.PORT_MOD, xid, out);
-        write(mod, version, out);
+      switch (message) {
+        case FlowMod mod -> {
+          MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
+          write(mod, v10, out);
+        }
+        case PacketOut packet -> {
+          MessageType.begin(version, MessageType.PACKET_OUT, xid, out);
+          write(packet, v10, out);
+        }
+        case DeleteByCookie clear -> {
+          check(!v10 || clear.equals(DeleteByCookie.ALL), "OpenFlow 1.0 has no cookie masks");
+          MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
+          write(clear, v10, out);
+        }
+        case GroupMod mod -> {
+          check(!v10, "OpenFlow 1.0 has no groups");
+          MessageType.begin(version, MessageType.GROUP_MOD, xid, out);
+          write(mod, out);
+        }
+        case MeterMod mod -> {
+          check(!v10, "OpenFlow 1.0 has no meters");
+          MessageType.begin(version, MessageType.METER_MOD, xid, out);
+          write(mod, out);
+        }
+        case PortMod mod -> {
+          MessageType.begin(version, MessageType.PORT_MOD, xid, out);
+          write(mod, version, out);
+        }
       }
       MessageType.finish(start, out);
     } catch (RuntimeException e) {

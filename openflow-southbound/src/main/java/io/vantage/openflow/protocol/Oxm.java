@@ -153,7 +153,7 @@ final class Oxm {
       Field field = BY_CODE.get(in.getInt(at) >>> 9);
       if (field != null && field.protocol() == Field.Protocol.NONE && field != Field.IN_PORT) {
         ByteBuf oxm = in.slice(at, length);
-        skipIfUnsupported(ignored -> {}, () -> context.put(field, field.is(read(oxm).value())));
+        skipIfUnsupported(_ -> {}, () -> context.put(field, field.is(read(oxm).value())));
       }
     }
     return new Match(context.values().stream().filter(each -> each.value() != 0).toList());

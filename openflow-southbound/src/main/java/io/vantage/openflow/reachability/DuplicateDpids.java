@@ -143,7 +143,7 @@ public final class DuplicateDpids {
     if (alarm.openConnections.getAndIncrement() == 0) {
       broadcast(dpid, alarm);
     }
-    var unused = gone.whenComplete((done, error) -> alarm.openConnections.decrementAndGet());
+    var _ = gone.whenComplete((done, error) -> alarm.openConnections.decrementAndGet());
   }
 
   private Alarm store(AlarmNotice request) {
@@ -173,7 +173,7 @@ public final class DuplicateDpids {
 
   private void broadcast(DatapathId dpid, Alarm alarm) {
     for (ReplicaId id : cluster.others()) {
-      var unused = ALARM.call(cluster.messaging(), id, new AlarmNotice(dpid, alarm.text), TIMEOUT);
+      var _ = ALARM.call(cluster.messaging(), id, new AlarmNotice(dpid, alarm.text), TIMEOUT);
     }
   }
 

@@ -88,7 +88,7 @@ public final class IndirectEcho {
             sw.channel().close("it answers " + other + ", but not this replica");
           }
         };
-    var unused =
+    var _ =
         ECHO.call(cluster.messaging(), other, sw.dpid(), TIMEOUT)
             .thenRun(() -> sw.pacer().after(GRACE_TIME, sw, closeIfUnanswered));
   }

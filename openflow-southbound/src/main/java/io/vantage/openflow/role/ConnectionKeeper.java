@@ -172,7 +172,7 @@ public final class ConnectionKeeper {
 
   /** Makes the next sweep check a switch. */
   public void watch(DatapathId id) {
-    var unused = stateOf(id, mastership.ownLeadership(id).isPresent());
+    var _ = stateOf(id, mastership.ownLeadership(id).isPresent());
   }
 
   /** Makes the next sweep check all switches. */

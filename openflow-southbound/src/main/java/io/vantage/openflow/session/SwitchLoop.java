@@ -72,7 +72,7 @@ public class SwitchLoop {
    */
   public <T> void whenDone(
       CompletionStage<T> stage, Consumer<T> succeeded, Consumer<Throwable> failed) {
-    var unused =
+    var _ =
         stage.whenComplete((value, error) ->
             run(() -> {
               if (error == null) {

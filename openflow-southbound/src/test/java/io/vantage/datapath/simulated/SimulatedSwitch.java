@@ -194,7 +194,7 @@ public final class SimulatedSwitch extends PlainSwitch {
 
   /** Loses a rule without notifying any controller. */
   public void loseFlow(FlowKey key) {
-    var unused = datapath.lose(key);
+    var _ = datapath.lose(key);
   }
 
   public void expire(FlowKey key) {

@@ -59,7 +59,7 @@ class ProbeTimerTest {
 
   @Test
   void shouldTakeNoSampleAcrossALostProbe() {
-    var unused = depart(far);
+    var _ = depart(far);
 
     assertThat(send(far, near)).isEmpty();
     assertThat(send(far, near)).hasValue(LATENCY);

@@ -42,7 +42,7 @@ public final class SwitchMover {
   }
 
   void start() {
-    var unused =
+    var _ =
         view.subscribe((partition, index, event) -> {
           if (event instanceof NetworkEvent.MoveEnded ended) {
             movedAt.put(ended.move().dpid(), Seer.nowMillis());
@@ -67,7 +67,7 @@ public final class SwitchMover {
   private void move(Reassignment move) {
     movedAt.put(move.dpid(), Seer.nowMillis());
     LOG.info("SEER: switch {} to {}: {}", move.dpid(), move.to(), move.reason());
-    var unused =
+    var _ =
         submit
             .apply(new NetworkCommand.BeginMove(move.dpid(), move.to()))
             .whenComplete((done, error) -> {

@@ -70,7 +70,7 @@ final class LocalOutlierFactor {
 
   /** Returns the distance to the furthest neighbour. */
   private static double reach(List<Neighbour> around) {
-    return around.get(around.size() - 1).distance;
+    return around.getLast().distance;
   }
 
   private double densityIn(List<Neighbour> around) {

@@ -1,7 +1,6 @@
 package io.vantage.seer.placement;
 
 import com.google.common.collect.Maps;
-import com.google.common.primitives.Doubles;
 import io.vantage.cluster.PartitionId;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -186,11 +185,11 @@ final class CpuModel {
     if (load.ownCpu() + added > (stays ? Load.FULL : 1 - headroom)) {
       return OVERLOAD_MILLIS;
     }
-    double busy = Doubles.constrainToRange(load.cpu() + added, 0, MAX_LOAD);
+    double busy = Math.clamp(load.cpu() + added, 0, MAX_LOAD);
     double requestMillis = 1_000 * recentCores / recentRate;
     // Under a limit of less than one core, the queue drains more slowly.
     double wait =
-        Doubles.constrainToRange(requestMillis, MIN_REQUEST_MILLIS, MAX_REQUEST_MILLIS)
+        Math.clamp(requestMillis, MIN_REQUEST_MILLIS, MAX_REQUEST_MILLIS)
             / Math.min(1, load.cores())
             * busy
             / (2 * (1 - busy));

@@ -1,7 +1,6 @@
 package io.vantage.seer.placement;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.primitives.Doubles;
 import io.vantage.cluster.PartitionId;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -57,7 +56,7 @@ final class DelayModel {
      * predictions.
      */
     double doubt(Response other) {
-      return Doubles.constrainToRange(load - other.load, 0, LOAD_ERROR * (load + other.load));
+      return Math.clamp(load - other.load, 0, LOAD_ERROR * (load + other.load));
     }
 
     /** Returns the parts by name, in display order. */

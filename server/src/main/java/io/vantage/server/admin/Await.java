@@ -90,26 +90,21 @@ public final class Await {
 
   private static RuntimeException translate(Throwable cause) {
     String message = String.valueOf(cause.getMessage());
-    if (cause instanceof ApiException known) {
-      return known;
-    } else if (cause instanceof UnknownSwitchException) {
-      return ApiException.notFound(message);
-    } else if (cause instanceof StaleVersionException) {
-      return ApiException.preconditionFailed(message);
-    } else if (cause instanceof CommandRejectedException
-        || cause instanceof RefusedException
-        || cause instanceof MemberChangeException
-        || cause instanceof FeatureLevelTooLowException) {
-      return ApiException.conflict(message);
-    } else if (cause instanceof OverloadedException
-        || cause instanceof TooFewReplicasException
-        || cause instanceof SwitchGoneException) {
-      return ApiException.unavailable(message);
-    } else if (cause instanceof InvalidSettingException invalid) {
-      return ApiException.badRequest(invalid.path(), invalid.rule());
-    } else if (cause instanceof IllegalArgumentException) {
-      return ApiException.badRequest("body", message);
-    }
-    return new IllegalStateException(cause);
+    return switch (cause) {
+      case ApiException known -> known;
+      case UnknownSwitchException _ -> ApiException.notFound(message);
+      case StaleVersionException _ -> ApiException.preconditionFailed(message);
+      case CommandRejectedException _,
+          RefusedException _,
+          MemberChangeException _,
+          FeatureLevelTooLowException _ ->
+          ApiException.conflict(message);
+      case OverloadedException _, TooFewReplicasException _, SwitchGoneException _ ->
+          ApiException.unavailable(message);
+      case InvalidSettingException invalid ->
+          ApiException.badRequest(invalid.path(), invalid.rule());
+      case IllegalArgumentException _ -> ApiException.badRequest("body", message);
+      default -> new IllegalStateException(cause);
+    };
   }
 }

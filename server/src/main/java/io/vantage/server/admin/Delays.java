@@ -49,7 +49,7 @@ public final class Delays implements NetworkListener {
       public CompletableFuture<Receipt> submit(NetworkCommand command) {
         long start = nanoTime.getAsLong();
         CompletableFuture<Receipt> commit = network.submit(command);
-        var unused = commit.thenRun(() -> commits.record(nanoTime.getAsLong() - start));
+        var _ = commit.thenRun(() -> commits.record(nanoTime.getAsLong() - start));
         return commit;
       }
 

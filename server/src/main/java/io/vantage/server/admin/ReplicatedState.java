@@ -83,22 +83,23 @@ public record ReplicatedState(Cluster cluster, Network network) {
 
   /** Fails with status 404 if the argument names an unknown switch, partition or replica. */
   public void requireKnown(Object argument) {
-    if (argument instanceof Optional<?> optional) {
-      optional.ifPresent(this::requireKnown);
-    } else if (argument instanceof DatapathId dpid
-        && !topology().switches().containsKey(dpid)
-        && view().partitionOf(dpid).isEmpty()) {
-      Names names = names();
-      String name = dpid + (dpid.value() > 9 ? ", decimal " + dpid.value() : "");
-      throw ApiException.notFound(
-          "no switch",
-          name,
-          Collections2.transform(
-              topology().switches().keySet(), id -> names.label(Names.Kind.SWITCH, id)));
-    } else if (argument instanceof PartitionId id && !cluster.partitions().containsKey(id)) {
-      throw ApiException.notFound("no partition", id, cluster.partitions().keySet());
-    } else if (argument instanceof ReplicaId id && !cluster.ids().contains(id)) {
-      throw ApiException.notFound("no replica", id, cluster.ids());
+    switch (argument) {
+      case Optional<?> optional -> optional.ifPresent(this::requireKnown);
+      case DatapathId dpid
+          when !topology().switches().containsKey(dpid) && view().partitionOf(dpid).isEmpty() -> {
+        Names names = names();
+        String name = dpid + (dpid.value() > 9 ? ", decimal " + dpid.value() : "");
+        throw ApiException.notFound(
+            "no switch",
+            name,
+            Collections2.transform(
+                topology().switches().keySet(), id -> names.label(Names.Kind.SWITCH, id)));
+      }
+      case PartitionId id when !cluster.partitions().containsKey(id) ->
+          throw ApiException.notFound("no partition", id, cluster.partitions().keySet());
+      case ReplicaId id when !cluster.ids().contains(id) ->
+          throw ApiException.notFound("no replica", id, cluster.ids());
+      case null, default -> {}
     }
   }
 

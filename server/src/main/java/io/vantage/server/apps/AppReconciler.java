@@ -173,7 +173,7 @@ final class AppReconciler implements AutoCloseable {
     launcher.appsWithFiles().forEach(this::supervise); // They may have been removed meanwhile.
     apps.setEnabledCheck(this::isEnabled);
     jars.start();
-    var unused = caughtUp.thenRun(this::subscribe);
+    var _ = caughtUp.thenRun(this::subscribe);
   }
 
   private Supervised supervise(String name) {

@@ -145,7 +145,7 @@ public final class Jars implements AutoCloseable {
     File[] old = directory.toFile().listFiles(file -> file.isFile() && file.lastModified() < limit);
     for (File file : old == null ? new File[0] : old) { // there may be no directory
       if (!needed.contains(file.getName().replace(".jar", ""))) {
-        var unused = file.delete(); // if this fails, the next call tries again
+        var _ = file.delete(); // if this fails, the next call tries again
       }
     }
   }

@@ -90,7 +90,7 @@ public record StoredSettings(
 
   /** Validates settings as {@link #replace} does, but changes nothing. */
   public void check(ObjectNode all) {
-    var unused = validatedCommand(before -> all.toString());
+    var _ = validatedCommand(before -> all.toString());
   }
 
   /** Changes some settings, and keeps concurrent changes to others. Fails like {@link #replace}. */

@@ -34,7 +34,7 @@ public final class RecentEvents implements NetworkListener {
   /** Creates an instance that stays subscribed to a view. */
   public static RecentEvents of(NetworkView view) {
     RecentEvents events = new RecentEvents(MAX_EVENTS_PER_PARTITION);
-    var unused = view.subscribe(events);
+    var _ = view.subscribe(events);
     return events;
   }
 

@@ -133,7 +133,7 @@ final class DirectConnector extends ServerConnector {
         tokenName = name;
         moveTo(
             limitsByTokenName.computeIfAbsent(
-                name, unused -> SharedLimit.ofConnections(MAX_CONNECTIONS)));
+                name, _ -> SharedLimit.ofConnections(MAX_CONNECTIONS)));
       }
       currentShare.get().recordProgress();
     }

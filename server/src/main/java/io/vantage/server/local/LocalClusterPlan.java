@@ -79,7 +79,7 @@ public record LocalClusterPlan(
   /** Throws {@link BadConfigurationException} if replicas would not start with this plan. */
   public void check() {
     LocalReplica first = new LocalReplica(1, LocalCluster.defaultDirectory());
-    var unused = SettingsReader.read(values(first), first.directory());
+    var _ = SettingsReader.read(values(first), first.directory());
   }
 
   String configuration(LocalReplica replica) {

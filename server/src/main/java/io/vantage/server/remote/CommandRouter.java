@@ -92,7 +92,7 @@ final class CommandRouter {
           capacity.release(cost);
           route(request, backoff);
         };
-    var unused =
+    var _ =
         forward(request)
             .thenAccept(remoteOutcome -> {
               if (remoteOutcome == Outcome.TRY_AGAIN) {

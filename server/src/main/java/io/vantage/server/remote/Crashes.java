@@ -32,12 +32,12 @@ public final class Crashes {
 
   void recordStart(String app) {
     if (started.get(app).isEmpty()) {
-      var unused = started.compareAndSet(app, NetworkCommand.PutState.ANY_VERSION, Optional.of(""));
+      var _ = started.compareAndSet(app, NetworkCommand.PutState.ANY_VERSION, Optional.of(""));
     }
   }
 
   void recordStop(String app) {
-    var unused = started.network().submit(removal(app));
+    var _ = started.network().submit(removal(app));
   }
 
   /** Removes the ephemeral rules of a crashed app, and ends its alarm. */

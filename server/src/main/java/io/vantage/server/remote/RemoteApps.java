@@ -214,7 +214,7 @@ public final class RemoteApps implements AutoCloseable {
     copies.standbys.add(added);
     reconcile();
     subscribers.values().forEach(Subscriber::heartbeat);
-    var unused = announce().thenRun(added.outlet::standingBy);
+    var _ = announce().thenRun(added.outlet::standingBy);
   }
 
   private void recordStart(String app) {
@@ -232,7 +232,7 @@ public final class RemoteApps implements AutoCloseable {
             crashes.recordStop(copy.lease.app());
             // The next version of an installed app, or a standby, goes on with the same filters.
             if (!isTaken.test(copy.lease.app()) && !copies.hasStandby(copy.lease.app())) {
-              var unused = storeFilters(copy.lease.app(), List.of());
+              var _ = storeFilters(copy.lease.app(), List.of());
             }
           }
         });
@@ -269,7 +269,7 @@ public final class RemoteApps implements AutoCloseable {
         .ifPresent(RemoteApps::endReplaced);
     reconcile();
     CompletableFuture<?> mastersKnow = announceToMasters();
-    var unused =
+    var _ =
         announce()
             .thenAccept(isKnown -> {
               if (isKnown) {
@@ -299,7 +299,7 @@ public final class RemoteApps implements AutoCloseable {
         () -> {
           if (subscribers.remove(gone.lease.app(), gone) || copies.standbys.remove(gone)) {
             reconcile();
-            var unused = announce();
+            var _ = announce();
           }
         });
   }
@@ -412,7 +412,7 @@ public final class RemoteApps implements AutoCloseable {
     }
     if (!subscribers.isEmpty() || !copies.standbys.isEmpty()) {
       subscribers.values().forEach(Subscriber::heartbeat);
-      var unused = announce().thenAccept(isKnown -> leaveIfIsolated());
+      var _ = announce().thenAccept(isKnown -> leaveIfIsolated());
     }
   }
 
@@ -453,7 +453,7 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   void notifyHome(ReplicaId home, RemoteCalls.Notification news, Duration timeout) {
-    var unused = RemoteCalls.NOTIFY.call(cluster.messaging(), home, news, timeout);
+    var _ = RemoteCalls.NOTIFY.call(cluster.messaging(), home, news, timeout);
   }
 
   private CompletableFuture<Rpc.Empty> onAnnouncement(ReplicaId from, Announcement announcement) {
@@ -471,12 +471,10 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   private void notifyApp(Subscriber app, RemoteCalls.Notification news) {
-    if (news instanceof Loss loss) {
-      app.lost(loss.commands());
-    } else if (news instanceof RemoteCalls.SwitchRefusal report) {
-      app.outlet.refused(report.refusal());
-    } else if (news instanceof RemoteCalls.Removal report) {
-      app.outlet.flowRemoved(report.removed());
+    switch (news) {
+      case Loss loss -> app.lost(loss.commands());
+      case RemoteCalls.SwitchRefusal report -> app.outlet.refused(report.refusal());
+      case RemoteCalls.Removal report -> app.outlet.flowRemoved(report.removed());
     }
   }
 

@@ -28,7 +28,7 @@ class SubscriberTest {
 
   private void offer(int packets) {
     for (int i = 0; i < packets; i++) {
-      var unused = subscriber.offer(PACKET, DEADLINE_NANOS);
+      var _ = subscriber.offer(PACKET, DEADLINE_NANOS);
     }
   }
 

@@ -407,7 +407,7 @@ class ApiTest {
     api.beforeSubmit =
         command -> {
           asked.countDown();
-          var unused = Uninterruptibles.awaitUninterruptibly(asked, TIMEOUT);
+          var _ = Uninterruptibles.awaitUninterruptibly(asked, TIMEOUT);
         };
 
     List<CompletableFuture<Answer>> answers =

@@ -74,7 +74,7 @@ class RequestFuzzTest extends FuzzTarget {
     byte[] body = Arrays.copyOfRange(request.body(), line.regionStart(), line.regionEnd());
     List<FieldError> errors = new ArrayList<>();
     try {
-      var unused =
+      var _ =
           readers.get(request.name()).apply(new Request(request.name(), parameters, body), errors);
       return errors.isEmpty();
     } catch (ApiException | TooManyErrorsException e) {

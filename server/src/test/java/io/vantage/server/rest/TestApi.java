@@ -420,7 +420,7 @@ public final class TestApi implements AutoCloseable {
 
   /** Confirms all rules like their switches. */
   public void confirmAll() {
-    var unused =
+    var _ =
         network
             .view()
             .subscribe((partition, index, event) -> {

@@ -120,7 +120,7 @@ public class FaultySwitch extends PlainSwitch {
   }
 
   public void set(Defect defect, boolean enabled) {
-    var unused = enabled ? defects.add(defect) : defects.remove(defect);
+    var _ = enabled ? defects.add(defect) : defects.remove(defect);
     time.execute(this::processRequests);
   }
 
@@ -131,7 +131,7 @@ public class FaultySwitch extends PlainSwitch {
 
   /** Sets whether a port receives nothing although it is up. */
   public void setSilent(int port, boolean isSilent) {
-    var unused = isSilent ? silentPorts.add(port) : silentPorts.remove(port);
+    var _ = isSilent ? silentPorts.add(port) : silentPorts.remove(port);
   }
 
   /** Returns the connected replicas that are not slaves. */
@@ -231,16 +231,17 @@ public class FaultySwitch extends PlainSwitch {
   }
 
   private void forget(SwitchMessage message) {
-    if (message instanceof SwitchMessage.GroupMod mod) {
-      deleteGroup(mod.group().id());
-    } else if (message instanceof SwitchMessage.MeterMod mod) {
-      datapath.execute(new SwitchMessage.MeterMod(SwitchMessage.Command.DELETE, mod.meter()));
-    } else if (message instanceof SwitchMessage.FlowMod mod) {
-      datapath
-          .lose(mod.rule().key())
-          .filter(gone -> random.nextInt(4) > 0)
-          .ifPresent(gone ->
-              notifyRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT));
+    switch (message) {
+      case SwitchMessage.GroupMod mod -> deleteGroup(mod.group().id());
+      case SwitchMessage.MeterMod mod ->
+          datapath.execute(new SwitchMessage.MeterMod(SwitchMessage.Command.DELETE, mod.meter()));
+      case SwitchMessage.FlowMod mod ->
+          datapath
+              .lose(mod.rule().key())
+              .filter(gone -> random.nextInt(4) > 0)
+              .ifPresent(gone ->
+                  notifyRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT));
+      default -> {}
     }
   }
 

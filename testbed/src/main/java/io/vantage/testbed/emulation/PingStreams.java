@@ -23,14 +23,14 @@ final class PingStreams implements LabNetwork.RunningPings {
   private final Set<String> pairsWithLoss = new ConcurrentSkipListSet<>();
 
   PingStreams(List<EmulatedNetwork.Ping> pairs, Duration interval) {
-    var unused =
+    var _ =
         timer.scheduleAtFixedRate(
             () -> pairs.forEach(this::send), 0, interval.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private void send(EmulatedNetwork.Ping ping) {
     sent.incrementAndGet();
-    var unused =
+    var _ =
         ping.send()
             .whenComplete((reply, timeout) -> {
               if (timeout == null) {

@@ -168,7 +168,7 @@ public final class SimulatedConnection implements SwitchChannel {
   public boolean send(SwitchMessage message) {
     toSwitch(() -> {
       if (!closed) {
-        var unused = execute(message);
+        var _ = execute(message);
       }
     });
     return !closed;
@@ -189,7 +189,7 @@ public final class SimulatedConnection implements SwitchChannel {
     CompletableFuture<RoleReply> reply =
         ask(() -> roles.change(this, new RoleReply(role, generation)));
     if (role == Role.MASTER) {
-      var unused = reply.thenRun(() -> simulation.here().spend(MASTERSHIP_COST));
+      var _ = reply.thenRun(() -> simulation.here().spend(MASTERSHIP_COST));
     }
     return reply;
   }

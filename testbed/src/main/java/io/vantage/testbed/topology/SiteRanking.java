@@ -130,13 +130,11 @@ public final class SiteRanking {
         };
     if (isExhaustive()) {
       for (int[] placement : new Combinations(sites.size(), replicas)) {
-        var unused = score.applyAsDouble(placement);
+        var _ = score.applyAsDouble(placement);
       }
     } else {
       improve(sites.median(replicas), score);
-      int starts =
-          Ints.constrainToRange(
-              MAX_SEARCH_EFFORT / (sites.size() * sources.length), 1, sites.size());
+      int starts = Math.clamp(MAX_SEARCH_EFFORT / (sites.size() * sources.length), 1, sites.size());
       IntStream.range(0, starts)
           .forEach(start -> improve(around(start * sites.size() / starts), score));
     }

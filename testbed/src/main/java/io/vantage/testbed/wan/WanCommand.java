@@ -47,7 +47,7 @@ public final class WanCommand {
               hideParamSyntax = true,
               description = "Such as 'r2 20', 'r1 r2 20' or 'r1 5 20', where 5 is the switch s5.")
           List<String> words) {
-    double millis = emulator.number(words.get(words.size() - 1), "ms");
+    double millis = emulator.number(words.getLast(), "ms");
     emulator.change(words.subList(0, words.size() - 1), WanChange.delay(millis));
   }
 

@@ -29,7 +29,7 @@ class LongestGapTest {
     for (int i = 0; i < 30; i++) {
       CompletableFuture<Void> request = new CompletableFuture<>();
       requests.add(request);
-      var unused = request.thenRun(gap::answered);
+      var _ = request.thenRun(gap::answered);
       simulation.sleep(INTERVAL);
     }
     requests.forEach(request -> request.complete(null));

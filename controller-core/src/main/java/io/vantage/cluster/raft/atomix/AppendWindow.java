@@ -79,7 +79,7 @@ final class AppendWindow {
       state.completeAppend();
       follower.uncounted++;
     }
-    var unused =
+    var _ =
         sending
             .get()
             .whenCompleteAsync(

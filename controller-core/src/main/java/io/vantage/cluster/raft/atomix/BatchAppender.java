@@ -182,7 +182,7 @@ public final class BatchAppender {
   /** Appends an entry that changes nothing, if this replica leads. */
   public void appendEmpty() {
     if (replica.getRole() == RaftServer.Role.LEADER) {
-      var unused = replicate(new InitializeEntry(replica.getTerm(), System.currentTimeMillis()));
+      var _ = replicate(new InitializeEntry(replica.getTerm(), System.currentTimeMillis()));
     }
   }
 

@@ -290,7 +290,7 @@ public final class Compactor {
    */
   public static void compact(RaftLog log, long index, List<RaftLogReader> readers) {
     for (RaftLogReader reader : readers) {
-      var unused = reader.hasNext();
+      var _ = reader.hasNext();
     }
     log.compact(index);
   }

@@ -57,40 +57,47 @@ public final class EngineMessages implements Serializer {
   }
 
   private static void writeRequest(Output out, Object request) {
-    if (request instanceof AppendRequest it) {
-      writeHeader(out, 'A', it.term(), it.leader());
-      writeNumbers(out, it.prevLogIndex(), it.prevLogTerm(), it.entries().size());
-      it.entries().forEach(entry -> LogEntries.writeEntry(out, (TimestampedEntry) entry));
-      writeNumbers(out, it.commitIndex());
-    } else if (request instanceof VoteRequest it) {
-      writeHeader(out, 'V', it.term(), it.candidate());
-      writeNumbers(out, it.lastLogIndex(), it.lastLogTerm());
-    } else if (request instanceof PollRequest it) {
-      writeHeader(out, 'P', it.term(), it.candidate());
-      writeNumbers(out, it.lastLogIndex(), it.lastLogTerm());
-    } else if (request instanceof InstallRequest it) {
-      writeHeader(out, 'I', it.term(), it.leader());
-      writeNumbers(
-          out, it.snapshotIndex(), it.snapshotTimestamp(), it.snapshotVersion(), it.chunkOffset());
-      LogEntries.writeBytes(out, it.data());
-      out.writeBoolean(it.complete());
-    } else if (request instanceof ConfigureRequest it) {
-      writeHeader(out, 'C', it.term(), it.leader());
-    } else {
-      throw new IllegalArgumentException("no replica sends " + request);
+    switch (request) {
+      case AppendRequest it -> {
+        writeHeader(out, 'A', it.term(), it.leader());
+        writeNumbers(out, it.prevLogIndex(), it.prevLogTerm(), it.entries().size());
+        it.entries().forEach(entry -> LogEntries.writeEntry(out, (TimestampedEntry) entry));
+        writeNumbers(out, it.commitIndex());
+      }
+      case VoteRequest it -> {
+        writeHeader(out, 'V', it.term(), it.candidate());
+        writeNumbers(out, it.lastLogIndex(), it.lastLogTerm());
+      }
+      case PollRequest it -> {
+        writeHeader(out, 'P', it.term(), it.candidate());
+        writeNumbers(out, it.lastLogIndex(), it.lastLogTerm());
+      }
+      case InstallRequest it -> {
+        writeHeader(out, 'I', it.term(), it.leader());
+        writeNumbers(
+            out,
+            it.snapshotIndex(),
+            it.snapshotTimestamp(),
+            it.snapshotVersion(),
+            it.chunkOffset());
+        LogEntries.writeBytes(out, it.data());
+        out.writeBoolean(it.complete());
+      }
+      case ConfigureRequest it -> writeHeader(out, 'C', it.term(), it.leader());
+      default -> throw new IllegalArgumentException("no replica sends " + request);
     }
   }
 
   private static void writeResponse(Output out, RaftResponse response) {
-    if (response instanceof AppendResponse it) {
-      writeHeader(out, 'a', it, it.term(), it.succeeded());
-      writeNumbers(out, it.lastLogIndex());
-    } else if (response instanceof VoteResponse it) {
-      writeHeader(out, 'v', it, it.term(), it.voted());
-    } else if (response instanceof PollResponse it) {
-      writeHeader(out, 'p', it, it.term(), it.accepted());
-    } else {
-      writeHeader(out, response instanceof InstallResponse ? 'i' : 'c', response, 0, false);
+    switch (response) {
+      case AppendResponse it -> {
+        writeHeader(out, 'a', it, it.term(), it.succeeded());
+        writeNumbers(out, it.lastLogIndex());
+      }
+      case VoteResponse it -> writeHeader(out, 'v', it, it.term(), it.voted());
+      case PollResponse it -> writeHeader(out, 'p', it, it.term(), it.accepted());
+      default ->
+          writeHeader(out, response instanceof InstallResponse ? 'i' : 'c', response, 0, false);
     }
   }
 

@@ -92,7 +92,7 @@ public final class NonVotingRejoin {
       peers.tenure.restore(guard.tenure());
     }
     if (replica.partition.isSystem()) {
-      var unused = done.thenRun(() -> peers.systemAdmitted.complete(null));
+      var _ = done.thenRun(() -> peers.systemAdmitted.complete(null));
     } else {
       peers.dataPartitions.add(this);
     }
@@ -269,7 +269,7 @@ public final class NonVotingRejoin {
   private void foundCluster() {
     isFounding = true;
     founded = true;
-    var unused =
+    var _ =
         Async.allOf(peers.dataPartitions.stream().map(NonVotingRejoin::beginRecord).toList())
             .thenRunAsync(() -> allowVoting(0), replica.getThreadContext());
   }
@@ -283,7 +283,7 @@ public final class NonVotingRejoin {
             diskLost = false;
           }
           founded = true;
-          var unused =
+          var _ =
               peers.systemAdmitted.thenRunAsync(
                   () -> done.complete(null), replica.getThreadContext());
         },

@@ -108,7 +108,7 @@ public final class Peers {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     CompletableFuture<Void> previous = lastQuestions.put(other, turn);
     long maxMillis = settings.timing().election().toMillis();
-    var unused =
+    var _ =
         Objects.requireNonNullElse(previous, completedFuture(null))
             .thenCompose(ended -> question.get().orTimeout(maxMillis, TimeUnit.MILLISECONDS))
             .whenComplete((answer, error) -> turn.complete(null));

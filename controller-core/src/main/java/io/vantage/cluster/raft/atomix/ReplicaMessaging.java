@@ -204,7 +204,7 @@ public final class ReplicaMessaging
 
   /** Passes a message that has come with a heartbeat to its handler. */
   public void deliver(ReplicaId from, Attachment attachment) {
-    var unused = receive(from, USER + attachment.subject, attachment.payload);
+    var _ = receive(from, USER + attachment.subject, attachment.payload);
   }
 
   /** Removes and returns the messages that wait for the next heartbeat to a replica. */
@@ -234,7 +234,7 @@ public final class ReplicaMessaging
     }
     long sentNanos = System.nanoTime();
     CompletableFuture<byte[]> response = open.request(to, subject, payload, timeout);
-    var unused = response.thenRun(() -> distances.record(to, System.nanoTime() - sentNanos));
+    var _ = response.thenRun(() -> distances.record(to, System.nanoTime() - sentNanos));
     return response;
   }
 

@@ -166,7 +166,7 @@ final class SnapshotSender {
       for (; inFlight < window && nextChunk < transfer.chunks; inFlight++) {
         int number = nextChunk++;
         long sentNanos = System.nanoTime();
-        var unused =
+        var _ =
             install
                 .apply(to, chunk(number))
                 .whenCompleteAsync(

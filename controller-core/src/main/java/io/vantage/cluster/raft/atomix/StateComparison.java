@@ -92,7 +92,7 @@ public final class StateComparison {
             INTERVAL,
             () -> {
               if (replica.isUpToDateLeader()) {
-                var unused = request();
+                var _ = request();
               }
             });
   }
@@ -101,7 +101,7 @@ public final class StateComparison {
     if (!replica.isCaughtUp()) {
       replica.getThreadContext().schedule(FIRST_COMPARISON_DELAY, this::compareAfterStart);
     } else if (!replica.rejoin.founded) {
-      var unused = request();
+      var _ = request();
     }
   }
 
@@ -125,7 +125,7 @@ public final class StateComparison {
    */
   private void submit(long requestId, Backoff backoff) {
     if (requests.containsKey(requestId) && !replica.isClosed()) {
-      var unused = replica.appender.submit(Batch.marker(requestId));
+      var _ = replica.appender.submit(Batch.marker(requestId));
       replica.getThreadContext().schedule(backoff.next(), () -> submit(requestId, backoff));
     }
   }

@@ -77,7 +77,7 @@ public final class Takeover {
     attempt = Optional.of(new Attempt(from.term(), deadline, new TreeMap<>()));
     for (ReplicaId other : replica.voters.others()) {
       if (!from.isLedBy(other)) {
-        var unused =
+        var _ =
             replica
                 .call(other, FENCE, new FenceRequest(from.term()))
                 .thenAcceptAsync(
@@ -115,7 +115,7 @@ public final class Takeover {
       replica.transition(RaftServer.Role.CANDIDATE);
     } else {
       replica.setTerm(oldTerm + 1);
-      var unused =
+      var _ =
           replica.call(
               newestOther.getKey(), LeadershipTransfer.ELECT, new ElectionRequest(oldTerm + 1, 0));
     }

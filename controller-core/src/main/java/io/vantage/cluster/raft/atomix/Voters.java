@@ -196,7 +196,7 @@ public final class Voters {
       onExchange(other, new Exchange(current, status.standing()));
       return !isFromRemovedMember(other, status.standing());
     }
-    var unused = exchangeInTurn(other);
+    var _ = exchangeInTurn(other);
     return false;
   }
 

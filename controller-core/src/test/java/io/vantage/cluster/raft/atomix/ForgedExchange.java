@@ -29,6 +29,6 @@ public final class ForgedExchange {
     List<ReplicaId> alone = List.of(forger.id());
     ClusterMembership membership = ClusterMembership.of(List.of(forger));
     VoterList known = exchange.apply(VoterList.configured(alone, membership));
-    var unused = exchange.apply(known.next(known.term() + 1, alone, membership));
+    var _ = exchange.apply(known.next(known.term() + 1, alone, membership));
   }
 }

@@ -64,7 +64,7 @@ public final class AppProcess implements Instance {
     }
     output = new AppOutput(app, process.getErrorStream());
     Async.daemon("watchdog-" + app, () -> readReports(onChange)).start();
-    var unused = process.toHandle().onExit().thenRun(onChange);
+    var _ = process.toHandle().onExit().thenRun(onChange);
   }
 
   private void readReports(Runnable onChange) {

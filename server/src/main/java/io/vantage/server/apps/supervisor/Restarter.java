@@ -1,6 +1,5 @@
 package io.vantage.server.apps.supervisor;
 
-import com.google.common.primitives.Ints;
 import io.vantage.server.api.apps.AppOnReplica.State;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -95,7 +94,7 @@ final class Restarter {
     failure = Optional.of(why);
     secondsRunning = 0;
     secondsUntilStart = nextBackOffSeconds;
-    nextBackOffSeconds = Ints.constrainToRange(2 * nextBackOffSeconds, 1, MAX_BACK_OFF_SECONDS);
+    nextBackOffSeconds = Math.clamp(2 * nextBackOffSeconds, 1, MAX_BACK_OFF_SECONDS);
     LOG.warn("app {} has failed. Its back-off is {} s: {}", app, secondsUntilStart, why);
     onChange.run();
   }

@@ -34,16 +34,13 @@ public final class Columns<T> {
 
   /** Formats a value for people: yes or no, a list with commas, and a dash for a missing value. */
   public static String text(Object value) {
-    if (value instanceof Optional<?> optional) {
-      return optional.map(Columns::text).orElse("-");
-    } else if (value instanceof Boolean flag) {
-      return flag ? "yes" : "no";
-    } else if (value instanceof Collection<?> items) {
-      return text(items.stream().map(Columns::text).collect(joining(", ")));
-    } else if (value instanceof Enum<?>) {
-      return Json.MAPPER.valueToTree(value).asString("");
-    }
-    return value.toString().isEmpty() ? "-" : value.toString();
+    return switch (value) {
+      case Optional<?> optional -> optional.map(Columns::text).orElse("-");
+      case Boolean flag -> flag ? "yes" : "no";
+      case Collection<?> items -> text(items.stream().map(Columns::text).collect(joining(", ")));
+      case Enum<?> _ -> Json.MAPPER.valueToTree(value).asString("");
+      default -> value.toString().isEmpty() ? "-" : value.toString();
+    };
   }
 
   /** Formats a number with the given number of decimal places, or a dash if it is missing. */

@@ -32,50 +32,50 @@ final class EventText {
   }
 
   private static Optional<String> describe(Event event) {
-    if (event instanceof Event.SwitchChanged e) {
-      return changed(
-          e.change(),
-          e.properties().id() + (e.properties().connected() ? " connected" : " not connected"));
-    } else if (event instanceof Event.PortChanged e) {
-      PortResponse port = e.port();
-      return changed(
-          e.change(),
-          "%s port %s %s %s"
-              .formatted(port.dpid(), port.port(), port.name(), port.up() ? "up" : "down"));
-    } else if (event instanceof Event.LinkChanged e) {
-      return changed(e.change(), e.link().from() + " -> " + e.link().to());
-    } else if (event instanceof Event.HostChanged e) {
-      return changed(
-          e.change(),
-          e.host().mac() + " at " + e.host().location() + " " + Columns.text(e.host().addresses()));
-    } else if (event instanceof Event.FlowChanged e) {
-      return changed(e.change(), rule(e.flow()), e.flow().status());
-    } else if (event instanceof Event.GroupChanged e) {
-      return changed(e.change(), e.group().dpid() + " group " + e.group().id(), e.group().status());
-    } else if (event instanceof Event.MeterChanged e) {
-      return changed(e.change(), e.meter().dpid() + " meter " + e.meter().id(), e.meter().status());
-    } else if (event instanceof Event.ConfigurationChanged e) {
-      return changed(
-          e.change(),
-          e.configuration().key()
-              + e.configuration().value().map(value -> " = " + value).orElse(""));
-    } else if (event instanceof Event.SwitchAssigned e) {
-      return Optional.of(e.assignment().dpid() + " to " + e.assignment().partition());
-    } else if (event instanceof Event.MoveChanged e) {
-      return move(e.move());
-    } else if (event instanceof Event.MoveEnded e) {
-      return move(e.move());
-    } else if (event instanceof Event.LeadershipChanged e) {
-      return Optional.of(
-          e.leader().map(ReplicaId::name).orElse("no leader") + " in term " + e.term());
-    } else if (event instanceof Event.Gap e) {
-      return Optional.of(
-          "events are missing (%s) before index %d. Read the state of the network again"
-              .formatted(e.reason(), e.from()));
-    } else if (event instanceof Event.Overrun e) {
-      return Optional.of(e.behind() + " events behind, reconnecting");
-    }
-    return Optional.empty();
+    return switch (event) {
+      case Event.SwitchChanged e ->
+          changed(
+              e.change(),
+              e.properties().id() + (e.properties().connected() ? " connected" : " not connected"));
+      case Event.PortChanged e -> {
+        PortResponse port = e.port();
+        yield changed(
+            e.change(),
+            "%s port %s %s %s"
+                .formatted(port.dpid(), port.port(), port.name(), port.up() ? "up" : "down"));
+      }
+      case Event.LinkChanged e -> changed(e.change(), e.link().from() + " -> " + e.link().to());
+      case Event.HostChanged e ->
+          changed(
+              e.change(),
+              e.host().mac()
+                  + " at "
+                  + e.host().location()
+                  + " "
+                  + Columns.text(e.host().addresses()));
+      case Event.FlowChanged e -> changed(e.change(), rule(e.flow()), e.flow().status());
+      case Event.GroupChanged e ->
+          changed(e.change(), e.group().dpid() + " group " + e.group().id(), e.group().status());
+      case Event.MeterChanged e ->
+          changed(e.change(), e.meter().dpid() + " meter " + e.meter().id(), e.meter().status());
+      case Event.ConfigurationChanged e ->
+          changed(
+              e.change(),
+              e.configuration().key()
+                  + e.configuration().value().map(value -> " = " + value).orElse(""));
+      case Event.SwitchAssigned e ->
+          Optional.of(e.assignment().dpid() + " to " + e.assignment().partition());
+      case Event.MoveChanged e -> move(e.move());
+      case Event.MoveEnded e -> move(e.move());
+      case Event.LeadershipChanged e ->
+          Optional.of(e.leader().map(ReplicaId::name).orElse("no leader") + " in term " + e.term());
+      case Event.Gap e ->
+          Optional.of(
+              "events are missing (%s) before index %d. Read the state of the network again"
+                  .formatted(e.reason(), e.from()));
+      case Event.Overrun e -> Optional.of(e.behind() + " events behind, reconnecting");
+      default -> Optional.empty();
+    };
   }
 
   private static Optional<String> changed(EventChange change, String subject) {

@@ -42,8 +42,7 @@ record EventReader(Sites sites, int replicas, double seconds) {
                     ? "must not fail something that has failed already"
                     : "must not restore something that has not failed");
         if (event.kind() == Kind.LINK_FAILURE) {
-          var unused =
-              each.getKey().locate(() -> sites.withoutLinks(failed.get(Kind.LINK_FAILURE)));
+          var _ = each.getKey().locate(() -> sites.withoutLinks(failed.get(Kind.LINK_FAILURE)));
         }
       }
     }

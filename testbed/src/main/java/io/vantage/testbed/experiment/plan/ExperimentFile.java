@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Iterables;
 import com.google.common.io.Resources;
-import com.google.common.primitives.Doubles;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -285,7 +284,7 @@ public final class ExperimentFile {
    * with 7.
    */
   private static double paperRate(int replicas) {
-    return 1_000.0 * replicas / (50 + 15 * Doubles.constrainToRange((replicas - 3) / 4.0, 0, 1));
+    return 1_000.0 * replicas / (50 + 15 * Math.clamp((replicas - 3) / 4.0, 0, 1));
   }
 
   private int partitions(RequestLoad load, int replicas) {
@@ -370,7 +369,7 @@ public final class ExperimentFile {
       all.add(located);
     }
     try {
-      var unused = SimulatedCluster.settings("r1", replicas, settings, Path.of(""));
+      var _ = SimulatedCluster.settings("r1", replicas, settings, Path.of(""));
     } catch (BadConfigurationException e) {
       ConfigProblem problem = e.problems().get(0);
       FileValue culprit =

@@ -311,7 +311,7 @@ public final class PaperFigures {
                         new double[] {
                           each.replicaRtts().get(ids.get(1)), each.replicaRtts().get(ids.get(2))
                         }));
-    var unused =
+    var _ =
         Async.thread("figure-4")
             .scheduleAtFixedRate(
                 () ->

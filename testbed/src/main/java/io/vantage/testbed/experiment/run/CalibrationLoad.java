@@ -63,7 +63,7 @@ public final class CalibrationLoad {
     for (int i = 0; i < schedule.requests().size(); i++) {
       Schedule.Request request = schedule.requests().get(i);
       NetworkCommand command = SimulatedTestbed.clientCommand(i);
-      var unused =
+      var _ =
           clients.schedule(
               () -> replicas.get(request.source()).network().submit(command),
               (long) (1e9 * request.seconds()),

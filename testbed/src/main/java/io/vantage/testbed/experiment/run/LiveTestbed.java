@@ -339,7 +339,7 @@ public final class LiveTestbed implements Testbed {
             // then either.
           }
         };
-    var unused =
+    var _ =
         strategyThread.scheduleWithFixedDelay(
             poll, 0, StrategyClient.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -251,7 +251,7 @@ final class RunDriver {
             failure.compareAndSet(null, e);
           }
         };
-    var unused = thread.schedule(guarded, (long) (1e9 * (seconds - now())), TimeUnit.NANOSECONDS);
+    var _ = thread.schedule(guarded, (long) (1e9 * (seconds - now())), TimeUnit.NANOSECONDS);
   }
 
   // ---- requests
@@ -279,7 +279,7 @@ final class RunDriver {
     if (hosts.isPresent()) {
       hosts.get().send(testbed, request);
     } else {
-      var unused =
+      var _ =
           testbed
               .write(schedule.requests().get(request).source(), request)
               .thenRun(() -> answered(request));

@@ -144,7 +144,7 @@ final class SimulatedSites {
 
   /** Makes the leader pay for each request of a client when it has committed it. */
   private void chargeForClients(SimulatedReplica replica) {
-    var unused =
+    var _ =
         replica
             .controller()
             .network()

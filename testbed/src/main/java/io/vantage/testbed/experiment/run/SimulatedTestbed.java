@@ -246,7 +246,7 @@ public final class SimulatedTestbed implements Testbed {
 
   @Override
   public void assign(long datapathId, int partition) {
-    var unused =
+    var _ =
         submit(
             0,
             0,

@@ -60,9 +60,9 @@ public final class SlowDisks {
 
   private void expireAfterRecovery(CompletableFuture<?> response, ReplicaId to, Duration timeout) {
     if (allowanceFor(to).isZero()) {
-      var unused = response.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = response.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } else if (!response.isDone()) {
-      var unused = Async.after(timeout).thenRun(() -> expireAfterRecovery(response, to, timeout));
+      var _ = Async.after(timeout).thenRun(() -> expireAfterRecovery(response, to, timeout));
     }
   }
 
