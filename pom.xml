@@ -70,6 +70,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
+    <!-- JUnit 5 is one of the fixed packages of this project, so this is its latest release and not JUnit 6. -->
     <junit.version>5.14.5</junit.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.14.1</axe.version>
