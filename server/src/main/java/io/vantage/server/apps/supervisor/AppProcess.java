@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,7 +64,13 @@ public final class AppProcess implements Instance {
     }
     output = new AppOutput(app, process.getErrorStream());
     Async.daemon("watchdog-" + app, () -> readReports(onChange)).start();
-    var _ = process.toHandle().onExit().thenRun(onChange);
+    Async.daemon("exit-" + app, () -> reportExit(onChange)).start();
+  }
+
+  private void reportExit(Runnable onChange) {
+    if (awaitExit(ChronoUnit.FOREVER.getDuration())) {
+      onChange.run();
+    }
   }
 
   private void readReports(Runnable onChange) {
@@ -119,7 +125,7 @@ public final class AppProcess implements Instance {
 
   /** Python exits with the code 1 after it has printed an error. */
   private String whyItHasEnded() {
-    int code = exitCode();
+    int code = awaitExit(Duration.ofSeconds(1)) ? process.exitValue() : -1;
     return output
         .lastLine()
         .filter(any -> code == 1)
@@ -127,15 +133,6 @@ public final class AppProcess implements Instance {
             code > 128
                 ? "its process was killed by signal " + (code - 128)
                 : "its process has ended with the exit code " + code);
-  }
-
-  private int exitCode() {
-    try {
-      return process.waitFor(1, TimeUnit.SECONDS) ? process.exitValue() : -1;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return -1;
-    }
   }
 
   private Stream<ProcessHandle> all() {
@@ -167,16 +164,22 @@ public final class AppProcess implements Instance {
   public void stop() {
     findDescendants();
     process.toHandle().destroy();
-    awaitExit();
+    awaitExit(STOP_TIMEOUT);
     killAll();
   }
 
-  private void awaitExit() {
-    process
-        .toHandle()
-        .onExit()
-        .completeOnTimeout(null, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
+  /**
+   * Returns whether the process has ended in time. {@link Process#onExit} could hang despite a
+   * timeout: before the JDK wakes the caller, it may wait for the end of the output, which the
+   * app's children keep open.
+   */
+  private boolean awaitExit(Duration timeout) {
+    try {
+      return process.waitFor(timeout);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private void killAll() {
@@ -188,7 +191,7 @@ public final class AppProcess implements Instance {
     }
     // The one child that reads the input must live long enough to kill the rest of the group.
     all().filter(each -> !isGroupKiller(each)).forEach(ProcessHandle::destroyForcibly);
-    awaitExit();
+    awaitExit(STOP_TIMEOUT);
   }
 
   private static boolean isGroupKiller(ProcessHandle process) {
