@@ -60,6 +60,8 @@
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- The older version that Jackson names fails if an emoji crosses the end of its buffer. -->
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <d3.version>7.9.2</d3.version>
     <swagger-ui.version>5.36.0</swagger-ui.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -110,6 +112,11 @@
         <version>${bouncycastle.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>tools.jackson</groupId>

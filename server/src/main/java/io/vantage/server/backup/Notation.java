@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
+import org.snakeyaml.engine.v2.schema.JsonSchema;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -49,12 +49,6 @@ enum Notation {
   private static final Pattern SAFE_WITHOUT_QUOTES =
       Pattern.compile("[A-Za-z]([\\w=,./ -]|:(?=\\w))*+(?<! )");
 
-  /**
-   * Matches numbers that YAML reads as octal. A datapath ID with leading zeros would silently
-   * become the ID of another switch.
-   */
-  private static final Pattern OCTAL = Pattern.compile("-?0[\\d_]+");
-
   private static final YAMLMapper YAML_MAPPER = new YAMLMapper(yaml());
   private static final JsonMapper JSON_MAPPER =
       JsonMapper.builder()
@@ -63,9 +57,10 @@ enum Notation {
           .build();
 
   private static YAMLFactory yaml() {
+    // This schema has no octal numbers, so a datapath ID with leading zeros stays a string.
     LoadSettings limits =
         LoadSettings.builder()
-            .setSchema(new CoreSchema())
+            .setSchema(new JsonSchema())
             .setCodePointLimit(BackupApi.MAX_EXPORT_BYTES)
             .build();
     return YAMLFactory.builder()
@@ -159,8 +154,8 @@ enum Notation {
   }
 
   /**
-   * Wraps a parser so that it rejects YAML aliases and octal numbers. Both would silently be read
-   * differently than the author intended.
+   * Wraps a parser so that it rejects YAML aliases, and numbers such as {@code .inf}. Both would
+   * silently be read differently than the author intended.
    */
   private static JsonParser strict(JsonParser plain) {
     return new JsonParserDelegate(plain) {
@@ -169,9 +164,9 @@ enum Notation {
         JsonToken next = plain.nextToken();
         if (plain instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
           throw new StreamReadException(plain, "aliases are not supported. Write the value out");
-        } else if (next != null && next.isNumeric() && OCTAL.matcher(plain.getString()).matches()) {
+        } else if (next != null && next.isNumeric() && plain.isNaN()) {
           throw new StreamReadException(
-              plain, "put " + plain.getString() + " in quotes, or omit its leading zeros");
+              plain, "put " + plain.getString() + " in quotes, or write a finite number");
         }
         return next;
       }

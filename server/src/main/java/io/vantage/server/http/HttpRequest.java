@@ -68,6 +68,7 @@ public record HttpRequest(Context context, byte[] bytes, Route route) implements
     } catch (JacksonException e) {
       String position =
           Optional.ofNullable(e.getLocation())
+              .filter(at -> at.getLineNr() > 0)
               .map(at -> " at line " + at.getLineNr() + ", column " + at.getColumnNr())
               .orElse("");
       String reason = e.getOriginalMessage().replaceFirst(" \\(start marker at .*", "");

@@ -209,7 +209,8 @@ class BackupCommandsTest {
       intents:          | intent:          | line 11, intent: unknown section. Did you mean intents?
       rate: 1000        | rate: 0          | line 19, switches.1.meters.3.rate: must be a whole number from 1
       priority: 200     | priority: 70000  | line 24, switches.1.flows[1].priority: must be a whole number from 0 to 65535
-      priority: 200     | priority: 0200   | line 24: cannot be read as YAML: put 0200 in quotes
+      priority: 200     | priority: 0200   | line 24, switches.1.flows[1].priority: must be a whole number from 0 to 65535, got "0200"
+      c: "no"           | c: .inf          | line 4: cannot be read as YAML: put .inf in quotes
       tcp_dst           | tcp_dts          | line 25, switches.1.flows[1].match: unknown field tcp_dts
       actions: group:7  | owner: me        | line 24, switches.1.flows[1].actions: is missing
       meter: 3          | priority: 3      | line 27: cannot be read as YAML: Duplicate Object property "priority"
