@@ -90,7 +90,6 @@
     <!-- The JVMs of tests need these options of scripts/run-java too. -->
     <jvm.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</jvm.opens>
     <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
-    <jvm.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</jvm.pool>
     <jvm.attach>-XX:+EnableDynamicAgentLoading -XX:+StartAttachListener -Djdk.attach.allowAttachSelf=true</jvm.attach>
     <!-- The profile "coverage" sets this to the agent of JaCoCo. -->
     <jvm.coverage/>
@@ -566,7 +565,7 @@
           <version>3.7.0</version>
           <configuration>
             <!-- The simulator attaches to its own JVM; without these it needs another one, and at most 10 s. -->
-            <argLine>@{jvm.coverage} ${jvm.opens} ${jvm.native} ${jvm.pool} ${jvm.attach} -Xms600m -Xmn400m -Xmx2g -XX:MetaspaceSize=200m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>@{jvm.coverage} ${jvm.opens} ${jvm.native} ${jvm.attach} -Xms600m -Xmn400m -Xmx2g -XX:MetaspaceSize=200m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>

@@ -203,9 +203,11 @@ final class TcpPeer {
       return;
     }
     connecting = true;
-    // Resolving a host name blocks, perhaps for long, so it is done on another thread.
+    // Resolving a host name blocks, perhaps for long, and the common pool may have only one thread.
     if (lookup.isDone()) {
-      lookup = CompletableFuture.supplyAsync(() -> resolver.apply(remote));
+      lookup =
+          CompletableFuture.supplyAsync(
+              () -> resolver.apply(remote), task -> Async.daemon("lookup-" + remote, task).start());
     }
     lookup
         .copy()
