@@ -12,6 +12,7 @@ import io.vantage.model.Port;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkEvent;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.fake.Scenario;
 import java.nio.charset.StandardCharsets;
@@ -122,6 +123,30 @@ class DiscoveryTest {
 
     pair.get(0).setPort(1, true);
     assertThat(scenario.until(() -> links(3).size() == 2)).isLessThan(Duration.ofMillis(2500));
+  }
+
+  /**
+   * A port that is up without a link may be a host's port. The apps would not trust its detour, and
+   * would change the routes in a hurry, which loses packets.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 30})
+  void shouldReportThatAPortIsDownBeforeItsLinksAreGone(int commitMillis) {
+    List<SimulatedSwitch> pair = pair();
+    scenario.cluster().delay(Duration.ofMillis(commitMillis));
+    List<Boolean> wasPortUp = new ArrayList<>();
+    scenario
+        .view(3)
+        .subscribe((_, _, event) -> {
+          if (event instanceof NetworkEvent.LinkChanged) {
+            wasPortUp.add(scenario.view(3).topology().isUp(pair.get(0).at(1)));
+          }
+        });
+
+    pair.get(0).setPort(1, false);
+    scenario.pass(Duration.ofSeconds(1));
+
+    assertThat(wasPortUp).containsExactly(false, false);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.vantage.openflow.discovery;
 
-import com.google.common.collect.Iterables;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -214,19 +213,14 @@ final class LinkSightings {
         .anyMatch(link -> link.to().equals(port) && !isKnown(link));
   }
 
-  /** Removes all links that start or end at a port that has gone down. */
+  /** Forgets the probes of a port that has gone down. The report of the port removes its links. */
   void portDown(ConnectPoint port) {
     lastLldpRound.remove(port.port());
     lastDirectRound.remove(port.port());
     bddpSightings.keySet().removeIf(link -> link.to().equals(port));
-    for (Link link :
-        Iterables.concat(topology().linksFrom(port.dpid()), topology().linksTo(port.dpid()))) {
-      if ((link.to().equals(port) || link.from().equals(port))
-          && propose(new NetworkCommand.RemoveLink(link))
-          && link.from().equals(port)) {
-        LOG.info("Link {} -> {} is down", link.from(), link.to());
-      }
-    }
+    topology().linksFrom(port.dpid()).stream()
+        .filter(link -> link.from().equals(port))
+        .forEach(link -> LOG.info("Link {} -> {} is down", link.from(), link.to()));
   }
 
   /** Records a BDDP probe, and returns whether BDDP alone is now enough to accept the link. */

@@ -8,6 +8,7 @@ import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.RemoveLink;
 import io.vantage.network.NetworkCommand.UpdatePorts;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.network.topology.Topology;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,21 +114,17 @@ public final class SwitchReporter {
     if (!context.isMaster() || proposalsInFlight) {
       return;
     }
-    List<NetworkCommand> changes = changes(context.network().view().topology());
+    Topology topology = context.network().view().topology();
+    List<NetworkCommand> changes = changes(topology);
     if (changes.isEmpty()) {
       return;
     }
     proposalsInFlight = true;
     reportAll = false;
+    int limit = changes.get(0) instanceof UpdatePorts ? MAX_PORT_UPDATES_IN_FLIGHT : MAX_IN_FLIGHT;
+    List<RemoveLink> afterwards = linksIntoDownPorts(topology);
     context.whenDone(
-        Async.allOf(
-            changes.stream()
-                .limit(
-                    changes.get(0) instanceof UpdatePorts
-                        ? MAX_PORT_UPDATES_IN_FLIGHT
-                        : MAX_IN_FLIGHT)
-                .map(context::commit)
-                .toList()),
+        commit(changes.stream().limit(limit)).thenCompose(_ -> commit(afterwards.stream())),
         applied -> {
           backoff.reset();
           proceed();
@@ -137,9 +136,25 @@ public final class SwitchReporter {
         });
   }
 
+  private CompletableFuture<?> commit(Stream<? extends NetworkCommand> commands) {
+    return Async.allOf(commands.map(context::commit).toList());
+  }
+
   private void proceed() {
     proposalsInFlight = false;
     check();
+  }
+
+  /**
+   * Removes the links into ports that have gone down, so that they do not return with their ports.
+   * That must come after the report of the ports, because a port that is up without a link may be a
+   * host's port, whose detour the apps do not trust. Until then, the topology hides these links.
+   */
+  private List<RemoveLink> linksIntoDownPorts(Topology topology) {
+    return topology.linksTo(sw.id()).stream()
+        .filter(link -> ports.containsKey(link.to().port()) && !ports.get(link.to().port()).up())
+        .map(RemoveLink::new)
+        .toList();
   }
 
   /**
@@ -152,7 +167,7 @@ public final class SwitchReporter {
     topology.linksTo(sw.id()).stream()
         .filter(link ->
             !ports.containsKey(link.to().port()) || isReplaced(topology.ports().get(link.to())))
-        .forEach(link -> removals.add(new NetworkCommand.RemoveLink(link)));
+        .forEach(link -> removals.add(new RemoveLink(link)));
     topology.portsOf(sw.id()).stream()
         .filter(this::isReplaced)
         .flatMap(port -> topology.hostsAt(port.connectPoint()).stream())
