@@ -119,8 +119,9 @@ class Program:
         return count
 
     def megabytes(self) -> float:
-        """Returns the resident memory."""
-        return sum(int(fields[21]) for fields in self._statistics().values()) * os.sysconf("SC_PAGE_SIZE") / 1e6
+        """Returns the proportional set size (PSS), so a file that all replicas have mapped counts only once."""
+        texts = ((process / "smaps_rollup").read_text() for process in self._statistics())
+        return sum(int(size) for text in texts for size in re.findall(r"^Pss: +(\d+) kB", text, re.MULTILINE)) / 1024
 
     def cpu_percent(self, seconds: float) -> float:
         """Waits, and returns the share of one core that the program has used meanwhile."""
