@@ -258,7 +258,7 @@ public final class Json {
 
   private static MatchSpec match(JsonNode node) {
     if (node.isString()) {
-      return MatchSpec.of(node.asString(""));
+      return MatchSpec.of(node.asString());
     }
     checkArgument(
         node.isObject(), "must be an object of fields or a string, got %s", Types.kind(node));
@@ -270,7 +270,7 @@ public final class Json {
           "%s: must be a string or a whole number, got %s",
           field.getKey(),
           Types.kind(value));
-      values.put(field.getKey(), value.asString(""));
+      values.put(field.getKey(), value.asString());
     }
     return new MatchSpec("", values);
   }
@@ -285,7 +285,7 @@ public final class Json {
         action.isString(),
         "must be a list of strings such as \"output:2\", got %s",
         Types.kind(action));
-    return action.asString("");
+    return action.asString();
   }
 
   /**
