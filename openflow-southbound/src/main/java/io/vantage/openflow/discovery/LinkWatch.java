@@ -193,10 +193,12 @@ final class LinkWatch {
 
     /**
      * Returns the port's count of received packets. It is -1 if the port has no counter, or if
-     * hosts share the link and may increase it.
+     * other senders may increase it: hosts that share the link, or the switch to which the cable
+     * has been moved.
      */
     private CompletableFuture<Long> receivedPacketCount() {
-      if (discovery.isShared(link.to())) {
+      if (discovery.isShared(link.to())
+          || context.network().view().topology().portAndNeighbours(link.to()).size() > 2) {
         return CompletableFuture.completedFuture(-1L);
       }
       return context

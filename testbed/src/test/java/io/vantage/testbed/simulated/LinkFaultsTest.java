@@ -9,6 +9,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.datapath.simulated.FaultySwitch;
 import io.vantage.datapath.simulated.FaultySwitch.Defect;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Link;
 import io.vantage.model.Port;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.packet.PacketIn;
@@ -213,6 +214,20 @@ class LinkFaultsTest {
 
     // The traffic may come from something else that the cable now leads to.
     within(SECOND.multipliedBy(40), () -> linksLost > 0);
+  }
+
+  /** Behind a patch panel, no port goes down. */
+  @Test
+  void shouldNotKeepTheOldLinkOfAMovedCableForTheTrafficOfItsNewOne() {
+    start(4, 3, 1);
+    congested = true;
+    Link old = new Link(switches.get(1).at(2), switches.get(0).at(1));
+
+    switches.get(0).wire(1, switches.get(2), 3);
+    switches.get(1).wire(2, switches.get(3), 3);
+
+    within(
+        SECOND.multipliedBy(3), () -> everywhere(view -> !view.topology().links().contains(old)));
   }
 
   @Test
