@@ -135,7 +135,8 @@ final class FlapDamping {
 
   private void publish(int port) {
     String message =
-        "the port or its link flaps. Until it is stable, it is used only if no other link can replace it. Check the cable";
+        "the port or its link flaps. Until it is stable, a host there gets no broadcasts, and a link"
+            + " there is used only if no other one can replace it. Check the cable";
     PortAlarm.raise(
             PortAlarm.Kind.DAMPED, connectPoint(port), message, view, context.clock().millis())
         .ifPresent(this::write);
