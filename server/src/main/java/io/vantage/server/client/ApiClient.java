@@ -125,8 +125,13 @@ public final class ApiClient {
 
   /** Returns the token that requests are sent with. */
   public String token() {
-    return atFirstReachable(url ->
-        ClientCredentials.token(url, timeout).orElseThrow(() -> ClientCredentials.refusedBy(url)));
+    return atFirstReachable(url -> {
+      Optional<String> token = ClientCredentials.token(url, timeout);
+      if (token.isEmpty()) {
+        var _ = of(HealthApi.class).getHealth(); // If no replica runs, its error says that instead.
+      }
+      return token.orElseThrow(() -> ClientCredentials.refusedBy(url));
+    });
   }
 
   private Object call(ApiCall call) {

@@ -719,14 +719,15 @@ class CommandLineTest {
     assertThat(run.out()).isEmpty();
   }
 
-  @Test
-  void shouldSayThatNobodyAnswers() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"switches", "token"})
+  void shouldSayThatNobodyAnswers(String command) throws IOException {
     int port;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = socket.getLocalPort();
     }
 
-    Run run = Run.execute("switches", "--url", "http://127.0.0.1:" + port);
+    Run run = Run.execute(command, "--url", "http://127.0.0.1:" + port);
 
     assertThat(run.code()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(run.err()).contains("no replica answers at http://127.0.0.1:" + port);
