@@ -83,9 +83,13 @@ def test_should_keep_the_last_good_version_of_a_project_and_roll_back(tmp_path: 
         (project / "list.csv").write_text(version)
         command("app", "install", project)
     assert "app:wall" in command("cluster", "audit")
+    assert "app.run()" not in command("app", "log", "wall"), "the end of an old version is no error"
 
+    (project / "wall/typo.py").write_text("\nif")
     for mistake, reason in [
         ("import no_such_package", "-m pip install no_such_package"),
+        ("import wall.typo", "SyntaxError: invalid syntax (wall/typo.py, line 2)"),
+        ("app.run = print", "main.py does not call app.run()"),
         ("app.on_start(lambda: 1 / 0)", "on_start has failed: ZeroDivisionError"),
     ]:
         refusal = command("app", "install", write_app(tmp_path, "wall", mistake), check=False)

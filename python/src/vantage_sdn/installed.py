@@ -48,6 +48,8 @@ def report(phase: str, seconds: int) -> None:
 class InstalledApp(vantage_sdn.App):
     """Always a standby at its own replica. The cluster removes its rules when it is stopped."""
 
+    has_run = False
+
     def __init__(self, name: str = NAME, url: object = None, **options: Any) -> None:
         options["standby"] = True
         super().__init__(NAME, **options)
@@ -59,6 +61,7 @@ class InstalledApp(vantage_sdn.App):
         self._task_times: dict[asyncio.Future[Any], float] = {}
 
     async def serve(self) -> None:
+        InstalledApp.has_run = True
         watchdog = asyncio.ensure_future(self._report_forever())
         try:
             await super().serve()
@@ -179,6 +182,8 @@ def explain(error: Exception) -> str:
             f" {wanted}', or on Debian 'apt-get install python3-{error.name.lower()}'. If it is your own code,"
             " install the folder that holds it"
         )
+    if isinstance(error, SyntaxError) and error.filename and error.filename.startswith(FOLDER):
+        return f"{type(error).__name__}: {error.msg} ({os.path.relpath(error.filename, FOLDER)}, line {error.lineno})"
     own = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.startswith(FOLDER)]
     place = f" ({os.path.relpath(own[-1].filename, FOLDER)}, line {own[-1].lineno})" if own else ""
     return " ".join(f"{type(error).__name__}: {error}{place}".split())
@@ -199,7 +204,8 @@ def main() -> None:
         if isinstance(request.code, str):
             end(request.code)
         raise
-    sys.exit(f"{SCRIPT} has ended, or does not call app.run()")
+    if not InstalledApp.has_run:
+        sys.exit(f"{SCRIPT} does not call app.run()")
 
 
 if __name__ == "__main__":

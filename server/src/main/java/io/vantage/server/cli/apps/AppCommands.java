@@ -205,7 +205,7 @@ public final class AppCommands {
 
   @Command(
       description = {
-        "Prints what an installed app has logged since its last start.",
+        "Prints the latest messages of an installed app.",
         "The log of all replicas is merged, and includes stack traces. With --json, it prints one object per"
             + " message."
       },
