@@ -49,6 +49,7 @@ def junit(console: Path, test: str, patches: Path) -> list[str | Path]:
             "execute",
             "--fail-if-no-tests",
             "--include-engine=junit-jupiter",
+            "--config=junit.jupiter.extensions.autodetection.enabled=true",  # as in pom.xml, for the class Timeouts
         ),
         *(f"--select-class={'.'.join(name)}", f"--include-methodname=.*#{method}"),
     ]
