@@ -138,7 +138,7 @@ class ExperimentCommandTest {
   }
 
   @Test
-  @Tag("release")
+  @Tag("slow")
   void shouldDrawEveryFigureOfThePaper() throws Exception {
     assertThat(execute("experiment paper --replicas 3 --injections 2 --seeds 1 --out " + directory))
         .as(err.toString())
