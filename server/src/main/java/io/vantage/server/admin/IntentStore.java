@@ -14,7 +14,6 @@ import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +22,6 @@ import java.util.function.Function;
 /** Stores intents in the replicated state of the intents app, which installs their rules. */
 public record IntentStore(ReplicatedState state) {
   private static final String MAP = StateKey.ofMap(Intents.MAP);
-  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
   /** Returns the stored intents by name. */
   public Map<String, StateEntry> all() {
@@ -106,12 +104,7 @@ public record IntentStore(ReplicatedState state) {
   private boolean compareAndSet(String name, String intent, long expectedVersion) {
     StateKey key = keyOf(name);
     try {
-      Commit commit =
-          state.commit(new PutState(state.view().partitionOf(key), key, intent, expectedVersion));
-      Await.result(
-          state.applied(commit, APPLY_TIMEOUT),
-          APPLY_TIMEOUT.plusSeconds(1),
-          "stored, but this replica has not applied it yet");
+      state.commit(new PutState(state.view().partitionOf(key), key, intent, expectedVersion));
       return true;
     } catch (ApiException e) {
       if (e.status() == ApiException.PRECONDITION_FAILED) {

@@ -104,10 +104,16 @@ public record ReplicatedState(Cluster cluster, Network network) {
   }
 
   /**
-   * Commits a command. This replica may show it only later, unless you call {@link #awaitApplied}.
+   * Commits a command, and waits until this replica has applied it, so that the client's next read
+   * shows the change.
    */
   public Commit commit(NetworkCommand command) {
-    return Commit.of(Await.commit(network.submit(command)));
+    Commit commit = Commit.of(Await.commit(network.submit(command)));
+    Await.result(
+        applied(commit, Network.VIEW_TIMEOUT),
+        Network.VIEW_TIMEOUT.plusSeconds(1),
+        "the change is committed, but this replica has not applied it yet. Read from another one");
+    return commit;
   }
 
   /**
@@ -121,7 +127,10 @@ public record ReplicatedState(Cluster cluster, Network network) {
             : new NetworkCommand.IfRevision(version.get().revision(), command));
   }
 
-  /** Commits commands in order. It submits all of them before it waits for the first. */
+  /**
+   * Commits commands in order. It submits all of them before it waits for the first. This replica
+   * may show them only later, unless you call {@link #awaitApplied}.
+   */
   public List<Commit> commitAll(List<? extends NetworkCommand> commands) {
     List<CompletableFuture<Receipt>> pending = commands.stream().map(network::submit).toList();
     return pending.stream().map(Await::commit).map(Commit::of).toList();
@@ -148,7 +157,7 @@ public record ReplicatedState(Cluster cluster, Network network) {
    * made the last one through another replica.
    */
   public void catchUp(DatapathId dpid) {
-    Commit barrier = commit(new NetworkCommand.RemoveFlows(dpid, List.of()));
+    Commit barrier = commitAll(List.of(new NetworkCommand.RemoveFlows(dpid, List.of()))).getFirst();
     Await.result(
         applied(barrier, CATCH_UP_TIMEOUT),
         CATCH_UP_TIMEOUT,

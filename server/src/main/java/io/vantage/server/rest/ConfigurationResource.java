@@ -70,9 +70,12 @@ record ConfigurationResource(
     } else if (key.name().equals(GatewayMode.KEY)) {
       requireFreeSwitches(request.value());
     }
-    return version.isPresent()
-        ? replace(key.name(), version.get(), Optional.of(request.value()))
-        : state.commit(new NetworkCommand.SetConfiguration(key.name(), request.value()));
+    if (version.isPresent()) {
+      return replace(key.name(), version.get(), Optional.of(request.value()));
+    }
+    // Programs write values at a high rate, so the response does not wait for this replica's view.
+    var command = new NetworkCommand.SetConfiguration(key.name(), request.value());
+    return state.commitAll(List.of(command)).getFirst();
   }
 
   @Override

@@ -57,13 +57,10 @@ record NameResource(ReplicatedState state, HostFinder hosts) implements NameApi 
                 .formatted(request.kind(), request.name().orElseThrow()));
       }
     }
-    Commit commit =
-        state.commit(
-            request.name().isPresent()
-                ? new NetworkCommand.SetConfiguration(key, request.name().get())
-                : new NetworkCommand.RemoveConfiguration(key));
-    state.awaitApplied(List.of(commit), Network.VIEW_TIMEOUT);
-    return commit;
+    return state.commit(
+        request.name().isPresent()
+            ? new NetworkCommand.SetConfiguration(key, request.name().get())
+            : new NetworkCommand.RemoveConfiguration(key));
   }
 
   private void checkTarget(Object target, String name) {

@@ -76,9 +76,7 @@ record TopologyResource(
                     state.topology().hasLink(end)
                         ? "the link at " + end + " works. Disable or unplug its port first"
                         : "no failed link is known at " + end + " (see 'vantage link list')"));
-    Commit commit = state.commit(KnownLinks.forget(link, state.view()));
-    state.awaitApplied(List.of(commit), Network.VIEW_TIMEOUT);
-    return commit;
+    return state.commit(KnownLinks.forget(link, state.view()));
   }
 
   @Override

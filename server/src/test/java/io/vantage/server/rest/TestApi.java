@@ -102,6 +102,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -159,6 +160,9 @@ public final class TestApi implements AutoCloseable {
 
   /** Called before each command of the API is submitted. */
   public volatile Consumer<NetworkCommand> beforeSubmit = command -> {};
+
+  /** Whether every wait for this replica to apply a commit ends with a timeout. */
+  volatile boolean isLagging;
 
   private volatile Health health = new Health(List.of());
 
@@ -291,7 +295,9 @@ public final class TestApi implements AutoCloseable {
 
       @Override
       public CompletableFuture<Void> await(Receipt receipt, Duration timeout) {
-        return network.await(receipt, timeout);
+        return isLagging
+            ? CompletableFuture.failedFuture(new TimeoutException())
+            : network.await(receipt, timeout);
       }
     };
   }
