@@ -21,7 +21,7 @@ from live_network import network, ofctl
 from streams import Streams, socket_in
 from topologies import topology
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.kernel]
 
 
 @contextlib.contextmanager
