@@ -91,7 +91,10 @@ final class Annealing implements FlowPlacement {
     return choices;
   }
 
-  /** Gives each new flow the path whose length times its overload is smallest. */
+  /**
+   * Gives each new flow the path whose length times its overload is smallest. The search starts
+   * from there, because with a hundred flows it has too few steps to find a good placement alone.
+   */
   private static List<Path> greedy(
       List<Demand> flows, double[] demands, Map<Link, Double> capacities) {
     Map<Link, Double> loads = new HashMap<>();

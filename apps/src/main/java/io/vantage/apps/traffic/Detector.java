@@ -115,7 +115,7 @@ final class Detector {
             * topology.links().stream()
                 .flatMap(link -> metrics.capacityKbps(link).stream())
                 .min(Long::compare)
-                .orElse(Planner.UNKNOWN_KBPS);
+                .orElse(Estimator.UNKNOWN_KBPS);
     Set<DatapathId> withHosts =
         topology.hosts().stream().map(host -> host.location().dpid()).collect(Collectors.toSet());
     switches.keySet().removeIf(dpid -> context.switchOf(dpid).isEmpty());
@@ -135,7 +135,7 @@ final class Detector {
           context
               .portCounters(dpid)
               .thenCompose(ports -> follow(dpid, sw, ports, thresholdKbps))
-              .whenComplete((done, error) -> sw.isBeingRead = false); // The next poll tries again.
+              .whenComplete((_, _) -> sw.isBeingRead = false); // The next poll tries again.
     }
   }
 
@@ -143,7 +143,7 @@ final class Detector {
   private Watched takeOver(DatapathId dpid) {
     Watched sw = new Watched();
     for (LargeFlow flow : published.get(dpid.toString()).orElse(List.of())) {
-      Rate rate = sw.flows.computeIfAbsent(flow.headers(), any -> new Rate(flow.ingress()));
+      Rate rate = sw.flows.computeIfAbsent(flow.headers(), _ -> new Rate(flow.ingress()));
       rate.kbps = flow.kbps();
       rate.isLarge = true;
     }
@@ -195,12 +195,12 @@ final class Detector {
             headers,
             bits / Math.max(isNew ? now.durationMillis() : 1, Math.max(1, millis)),
             Double::sum);
-        sw.flows.computeIfAbsent(headers, any -> new Rate(port));
+        sw.flows.computeIfAbsent(headers, _ -> new Rate(port));
       }
     }
     sw.rules =
         rules.stream()
-            .collect(Collectors.toMap(each -> each.rule().key(), each -> each, (a, b) -> a));
+            .collect(Collectors.toMap(each -> each.rule().key(), each -> each, (a, _) -> a));
     sw.flows.forEach((headers, rate) -> rate.add(kbps.getOrDefault(headers, 0.0), thresholdKbps));
     sw.flows
         .entrySet()
@@ -241,7 +241,7 @@ final class Detector {
     if (sw == null || (packet.cookie() & 0xff_ffff) != SAMPLE_COOKIE) {
       return false;
     }
-    Set<Match> seen = sw.sampled.computeIfAbsent(packet.receivedAt(), port -> new HashSet<>());
+    Set<Match> seen = sw.sampled.computeIfAbsent(packet.receivedAt(), _ -> new HashSet<>());
     Match headers = LargeFlow.headersOf(new PacketFields(packet));
     if (seen.size() < NEW_FLOWS_PER_PORT_AND_POLL && seen.add(headers)) {
       from.installEphemeral(

@@ -82,8 +82,8 @@ record LargeFlow(ConnectPoint ingress, Match headers, long kbps) {
 
   private String endpoint(List<Field> fields) {
     List<MatchField> found = fields.stream().flatMap(each -> headers.get(each).stream()).toList();
-    return (found.get(0).isIpv6() ? "[%s]:%s" : "%s:%s")
-        .formatted(found.get(0).text(), found.get(1).text());
+    return (found.getFirst().isIpv6() ? "[%s]:%s" : "%s:%s")
+        .formatted(found.getFirst().text(), found.getLast().text());
   }
 
   /** Returns a line for each flow: its switch, its rate, and a rule that matches it. */

@@ -57,7 +57,7 @@ record Steering(
     for (DatapathId dpid : topology.switches().keySet()) {
       for (FlowEntry entry : context.ownFlows(dpid)) {
         rules
-            .computeIfAbsent(LargeFlow.headersOf(entry.rule()), any -> new HashMap<>())
+            .computeIfAbsent(LargeFlow.headersOf(entry.rule()), _ -> new HashMap<>())
             .put(LargeFlow.entranceOf(entry.rule()), entry);
       }
     }
@@ -91,7 +91,7 @@ record Steering(
     routes.forEach((headers, route) ->
         rulesFor(headers, route).stream()
             .filter(rule -> stateOf(rule).filter(FlowState.ADDED::equals).isEmpty())
-            .reduce((earlier, later) -> later)
+            .reduce((_, later) -> later)
             .filter(rule -> stateOf(rule).isEmpty()) // Otherwise, it waits for its switch.
             .ifPresent(next::add));
     return next;

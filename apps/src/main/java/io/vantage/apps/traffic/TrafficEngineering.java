@@ -71,25 +71,26 @@ public class TrafficEngineering implements App {
   public void start(AppContext context) {
     AppMap<List<LargeFlow>> bySwitch = context.map("flows", LargeFlow::write, LargeFlow::read);
     Detector detector = new Detector(context, bySwitch);
-    Planner planner = new Planner(context, bySwitch, placement);
+    Estimator estimator = new Estimator(context);
+    Planner planner = new Planner(context, bySwitch, estimator, placement);
     context.configure(
         Settings.DEFAULT,
         settings -> {
           detector.largeShare = settings.largePercent / 100;
-          planner.setPathCount(settings.paths);
+          estimator.setPathCount(settings.paths);
         });
     context.onPacketIn(detector::onSample);
     context.every(PERIOD, detector::poll);
     context.every(PERIOD, planner::update);
-    bySwitch.onChange((sw, flows) -> planner.updateSoon());
-    context.onEvent((partition, index, event) -> {
+    bySwitch.onChange((_, _) -> planner.updateSoon());
+    context.onEvent((_, _, event) -> {
       if (event instanceof NetworkEvent.LinkChanged
           || event instanceof NetworkEvent.FlowChanged
           || event instanceof NetworkEvent.SwitchChanged) {
         planner.updateSoon();
       }
     });
-    context.serve("GET", "large-flows", request -> list(planner.flows(), Steering.read(context)));
+    context.serve("GET", "large-flows", _ -> list(planner.flows(), Steering.read(context)));
   }
 
   private static List<Listed> list(List<LargeFlow> flows, Steering rules) {

@@ -3,7 +3,8 @@
  * the published API, so it can serve as a model for an app of your own.
  *
  * <pre>{@code
- * Detector (on each master) --map--> Planner --FlowPlacement--> Steering (on the cluster's leader)
+ * on each master           on the cluster's leader, driven by the Planner
+ * Detector --shared map--> Estimator --> FlowPlacement --> Steering
  * }</pre>
  */
 package io.vantage.apps.traffic;
