@@ -63,7 +63,7 @@ class NameCommandsTest {
   void shouldSetACapacityOfLessThanOneMegabit() {
     run("link set 1/2 --capacity 0.3");
 
-    assertThat(run("link list").out()).containsPattern(" 0\\.3 +1\n");
+    assertThat(run("link list").out()).containsPattern(" 0\\.0 +0\\.3 +1\n");
   }
 
   @Test

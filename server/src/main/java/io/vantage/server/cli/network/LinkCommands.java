@@ -40,7 +40,7 @@ public final class LinkCommands {
             .add("TO", LinkResponse::to)
             .add("STATE", link -> link.up() ? "up" : "down")
             .add("LATENCY MS", link -> Columns.decimal(link.latencyMillis(), 1))
-            .add("LOAD MBIT/S", link -> Math.round(link.loadMbps()))
+            .add("LOAD MBIT/S", link -> Columns.decimal(Optional.of(link.loadMbps()), 1))
             .add(
                 "CAPACITY MBIT/S",
                 link -> link.capacityMbps().map(LinkCommands::withoutTrailingZeros))
