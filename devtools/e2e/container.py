@@ -9,7 +9,16 @@ import subprocess
 import threading
 from pathlib import Path
 
+from harness import HOME
+
 MARK = "--- exit code"
+
+# A clean machine has no network. If its Java 25 is not Debian's, this tells apt about it, as Temurin's package does.
+DECLARE_JAVA = (
+    "mkdir -p /tmp/java/DEBIAN && printf '%s\\n' 'Package: local-java' 'Version: 25' 'Architecture: all'"
+    " 'Maintainer: nobody' 'Description: Java' 'Provides: java25-runtime-headless' >/tmp/java/DEBIAN/control"
+    " && dpkg-deb --build /tmp/java && dpkg -i /tmp/java.deb"
+)
 
 
 def until(command: str) -> str:
@@ -18,7 +27,7 @@ def until(command: str) -> str:
 
 
 class Container:
-    """A shell in a container, such as that of packaging/clean-machine."""
+    """A shell in a container."""
 
     def __init__(self, command: list[str | Path], timeout_seconds: float) -> None:
         """Starts the container. It is ended if one call of `run` takes longer than the timeout."""
@@ -51,3 +60,11 @@ class Container:
     def close(self) -> None:
         """Ends the container with all its processes and files."""
         self.process.communicate(timeout=60)
+
+
+class CleanMachine(Container):
+    """The container of packaging/clean-machine, with the packages of a folder in /mnt."""
+
+    def __init__(self, packages: Path, timeout_seconds: float) -> None:
+        super().__init__([HOME / "packaging" / "clean-machine", packages], timeout_seconds)
+        self.run(f"apt-cache policy openjdk-25-jre-headless | grep -q 'Installed: 2' || {{ {DECLARE_JAVA}; }}")

@@ -14,8 +14,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from container import Container, until
-from harness import HOME, LAUNCHER, printed
+from container import CleanMachine, until
+from harness import LAUNCHER, printed
 from machines import run
 from namespaces import own_network
 
@@ -27,11 +27,11 @@ DENIED = "ip,ip_dst=10.0.9.1"
 HAS_DENIAL = until("ovs-ofctl dump-flows br0 | grep 10.0.9.1")
 
 
-class Server(Container):
+class Server(CleanMachine):
     """A machine with the package, at the address 192.0.2.NUMBER."""
 
     def __init__(self, number: int, packages: Path) -> None:
-        super().__init__([HOME / "packaging/clean-machine", packages], timeout_seconds=300)
+        super().__init__(packages, timeout_seconds=300)
         self.name, self.folder = f"r{number}", "/srv"
         namespace = self.run("stat -Lc %i /proc/self/ns/net")
         pid = run(f"lsns --noheadings --output PID {namespace}").split()[0]

@@ -11,19 +11,12 @@ import unittest
 from pathlib import Path
 
 import pytest
-from container import Container, until
+from container import CleanMachine, until
 from harness import HOME, LAUNCHER
 
 PAGE = (HOME / "docs" / "start" / "install.md").read_text(encoding="utf-8")
 DEADLINE_SECONDS = 600
 STUDENT = "runuser -u student --"
-
-# The container has no network. If its Java 25 is not Debian's, this tells apt about it, as Temurin's package does.
-DECLARE_JAVA = (
-    "mkdir -p /tmp/java/DEBIAN && printf '%s\\n' 'Package: local-java' 'Version: 25' 'Architecture: all'"
-    " 'Maintainer: nobody' 'Description: Java' 'Provides: java25-runtime-headless' >/tmp/java/DEBIAN/control"
-    " && dpkg-deb --build /tmp/java && dpkg -i /tmp/java.deb"
-)
 
 
 @pytest.mark.release
@@ -42,11 +35,10 @@ class PackagesTest(unittest.TestCase):
         shutil.copy(HOME / "scripts" / "run_pages.py", cls.packages / "scripts")
 
     def setUp(self) -> None:
-        machine = Container([HOME / "packaging" / "clean-machine", self.packages], DEADLINE_SECONDS)
+        machine = CleanMachine(self.packages, DEADLINE_SECONDS)
         self.addCleanup(machine.close)
         self.sh = machine.run
         self.sh(f"! command -v mvn && ! test -e {shlex.quote(LAUNCHER)} && useradd --create-home student")
-        self.sh(f"apt-cache policy openjdk-25-jre-headless | grep -q 'Installed: 2' || {{ {DECLARE_JAVA}; }}")
 
     def type_page(self, start: str, end: str | None = None) -> None:
         """Types docs/start/install.md from one heading to another, and prints how long that took."""
