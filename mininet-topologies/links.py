@@ -159,6 +159,8 @@ class VantageIntf(TCIntf):
     def bwCmds(self, **params: Any) -> tuple[list[str], str]:
         """Returns the tc commands for the bandwidth. The option use_tbf allows no second queue."""
         commands, parent = super().bwCmds(**params)
+        # HTB derives its quantum from the rate. Above 16 Mbit/s, it warns of that, and Mininet prints an error.
+        commands = [command + " quantum 1514" if " htb rate " in command else command for command in commands]
         classes = [command for command in commands if "classid 5:1" in command]
         self._has_liveness_queue = bool(classes) and isinstance(self.node, Switch)
         if self._has_liveness_queue:
