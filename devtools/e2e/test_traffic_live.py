@@ -6,14 +6,13 @@ import collections
 import contextlib
 import itertools
 import socket
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from harness import HOME, REPLICAS, Program, await_convergence, command, eventually, kill_replica, listening, vantage
+from harness import HOME, REPLICAS, await_convergence, command, eventually, kill_replica, listening, vantage
 
 # isort: split
 import cluster
@@ -101,10 +100,8 @@ def test_should_spread_streams_and_keep_all_guarantees_through_faults() -> None:
 def test_should_send_a_multicast_stream_only_to_members() -> None:
     group = "239.1.2.3"
     with network(topology("ring,4"), 3) as net, contextlib.ExitStack() as stack:
-        app = Program([sys.executable, str(HOME / "python/examples/multicast.py")], PYTHONPATH=str(HOME / "python/src"))
-        stack.callback(app.wait)
-        stack.callback(app.interrupt)
-        app.expect("ready")
+        stack.callback(command, "app", "remove", "multicast")
+        command("app", "install", HOME / "python/examples/multicast.py")
         source = stack.enter_context(socket_in(net["h2"], socket.SOCK_DGRAM))
         source.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(net["h2"].IP()))
 
@@ -133,10 +130,18 @@ def test_should_send_a_multicast_stream_only_to_members() -> None:
         await_receivers()
         first = join("h3")
         await_receivers("h3")
-        net["h4"].cmd("sysctl net.ipv4.conf.all.force_igmp_version=2")
+        for host in "h1", "h4":
+            net[host].cmd("sysctl net.ipv4.conf.all.force_igmp_version=2 net.ipv4.igmp_qrv=1")
         join("h4")
         await_receivers("h3", "h4")
         net.configLinkStatus("s1", "s2", "down")
         await_receivers("h3", "h4")
         first.close()
         await_receivers("h4")
+
+        join("h1")
+        command("app", "stop", "multicast")
+        for host in "h1", "h4":  # Hosts repeat their first report, which would hide that the app does not ask them.
+            eventually(lambda host=host: " 1:" not in net[host].cmd("cat /proc/net/igmp"), "the end of the reports", 30)
+        command("app", "start", "multicast")
+        await_receivers("h1", "h4")

@@ -1,14 +1,14 @@
 """Sends each multicast stream only to the hosts that have joined its group by IGMP.
 
-Start it before they join, because it does not ask them: vantage app install python/examples/multicast.py
-Then try it in Mininet:
-    h3 ip route add 224.0.0.0/4 dev h3-eth0; iperf --server --udp --bind 239.1.1.1 &
-    h1 ip route add 224.0.0.0/4 dev h1-eth0; iperf --udp --client 239.1.1.1
+docs/apps/forwarding.md shows how to try it.
 """
 from collections import defaultdict
 from ipaddress import ip_address
 
 from vantage_sdn import App
+
+# A general query of IGMPv3, which hosts must answer within 0.1 s. The parts are Ethernet, IP and IGMP.
+QUERY = "01005e0000010200000000010800 46c00024000000000102441300000000e000000194040000 1101eefe0000000000000000"
 
 app = App("multicast")
 members = defaultdict(set)  # the switches and ports of each group
@@ -34,8 +34,13 @@ def route(group):
         up = {hop.out_port for hop in app.path(switch, root)[:-1][:1]}
         app.add_flow(switch, f"udp,ip_dst={group}", sorted(ports[switch.id] | up) or "drop")
 
+@app.on_start
+def ask_for_members():
+    app.broadcast(bytes.fromhex(QUERY))
+
 @app.on_packet_in("ip,ip_proto=2")
 def report(packet):
+    packet.drop()  # A host with IGMPv2 stays silent if it hears the report of another one (RFC 4541).
     ip = packet.data[14 if packet.vlan_vid is None else 18 :]
     for address, joins in changes(ip[4 * (ip[0] & 15) :]):
         if (group := ip_address(address)) >= ip_address("224.0.1.0"):
