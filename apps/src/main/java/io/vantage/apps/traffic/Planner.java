@@ -144,7 +144,8 @@ final class Planner {
       Route route = old.get(i).orElse(null);
       Path path = paths.get(i);
       if (route == null || !route.path().equals(path)) {
-        route = new Route(path, reason(demands.get(i), path, route == null, oldKbps[i], kbps[i]));
+        String cause = cause(demands.get(i), path, route == null, oldKbps[i], kbps[i]);
+        route = new Route(path, cause + ", and " + outcome(demands.get(i), path, kbps[i], problem));
         LOG.info(
             "{} to {} goes through {}: {}",
             flow.sender(),
@@ -170,21 +171,26 @@ final class Planner {
         flows.stream().mapToDouble(Demand::kbps).toArray());
   }
 
-  private static String reason(Demand flow, Path path, boolean isNew, double oldKbps, double kbps) {
+  private static String cause(Demand flow, Path path, boolean isNew, double oldKbps, double kbps) {
     boolean gains = kbps > 1.01 * oldKbps;
-    String cause;
-    if (isNew && gains && !path.equals(flow.paths().getFirst())) {
-      cause = "the shortest path had room for only " + mbps(oldKbps);
-    } else if (isNew) {
-      cause = "it has become large";
+    if (isNew) {
+      return gains && !path.equals(flow.paths().getFirst())
+          ? "the shortest path had room for only " + mbps(oldKbps)
+          : "it has become large";
     } else if (flow.current().isEmpty()) {
-      cause = "its path is gone";
-    } else if (gains) {
-      cause = "its path had room for only " + mbps(oldKbps);
-    } else {
-      cause = "other flows needed its path";
+      return "its path is gone";
     }
-    return cause + ", and this path has room for " + mbps(kbps);
+    return gains ? "its path had room for only " + mbps(oldKbps) : "other flows needed its path";
+  }
+
+  /** Names the hosts if they are the bottleneck, because no other path would be faster then. */
+  private static String outcome(Demand flow, Path path, double kbps, Problem problem) {
+    boolean isLimitedByHosts =
+        kbps > 0.99 * flow.kbps()
+            && path.links().stream()
+                .allMatch(link -> problem.capacitiesKbps().get(link) > 1.01 * kbps);
+    return (isLimitedByHosts ? "its hosts limit it to about " : "this path has room for ")
+        + mbps(kbps);
   }
 
   private static String mbps(double kbps) {

@@ -93,6 +93,14 @@ class TrafficEngineeringTest {
   }
 
   @Test
+  void shouldSayThatNoOtherPathHelpsIfTheLinkOfTheSenderIsFull() {
+    declare(fabric.network().view().topology().host(sender.mac(), 0).orElseThrow().location(), 17);
+
+    assertThat(send(10)).isZero();
+    assertThat(listed()).contains("its hosts limit it").doesNotContain("has room");
+  }
+
+  @Test
   void shouldLeaveSmallFlowsToForwarding() {
     for (int i = 0; i < 2_000; i++) {
       sender.sendUdp(receiver, 1_000 + i);

@@ -29,7 +29,8 @@ public final class TrafficCommands {
         flows -> {
           if (flows.isEmpty()) {
             api.note(
-                "A flow is listed after about three seconds, if the app traffic-engineering runs.");
+                "A flow is listed after about three seconds, if the app traffic-engineering runs."
+                    + " 'vantage app list' shows whether it does.");
           }
         });
   }
