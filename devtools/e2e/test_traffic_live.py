@@ -145,3 +145,5 @@ def test_should_send_a_multicast_stream_only_to_members() -> None:
             eventually(lambda host=host: " 1:" not in net[host].cmd("cat /proc/net/igmp"), "the end of the reports", 30)
         command("app", "start", "multicast")
         await_receivers("h1", "h4")
+        net.configLinkStatus("s1", "s4", "down")  # This cuts off s1, which was the root of the tree.
+        await_receivers("h4")

@@ -23,20 +23,20 @@ def changes(igmp):
         yield records[4:8], kind in (2, 4) or (kind != 6 and sources > 0)
         records = records[8 + 4 * (sources + records[1]) :]
 
+def way_up(switch):
+    """Returns the path to the root of the tree, which is the first switch that this one can reach."""
+    return next(filter(None, (app.path(switch, root) for root in app.switches())), [])
+
 def route(group):
-    """Builds a tree in which each switch sends towards the first one, and down to all members."""
-    ports, root = defaultdict(set), app.switches()[0]
+    """Builds a tree in which each switch sends towards the root, and down to all members."""
+    ports = defaultdict(set)
     for switch, port in members[group]:
         ports[switch].add(port)
-        for hop in app.path(switch, root)[1:]:
+        for hop in way_up(switch)[1:]:
             ports[hop.switch].add(hop.in_port)
     for switch in app.switches():
-        up = {hop.out_port for hop in app.path(switch, root)[:-1][:1]}
+        up = {hop.out_port for hop in way_up(switch)[:-1][:1]}
         app.add_flow(switch, f"udp,ip_dst={group}", sorted(ports[switch.id] | up) or "drop")
-
-@app.on_start
-def ask_for_members():
-    app.broadcast(bytes.fromhex(QUERY))
 
 @app.on_packet_in("ip,ip_proto=2")
 def report(packet):
@@ -48,10 +48,12 @@ def report(packet):
             route(group)
 
 @app.on_switch
-def drop_unwanted(switch):
+def prepare(switch):
     if switch.connected:
         app.add_flow(switch, "udp,ip_dst=224.0.0.0/24", "allow", priority=20)  # These are for all hosts.
         app.add_flow(switch, "udp,ip_dst=224.0.0.0/4", "drop", priority=10)
+        hosts = [port.number for port in app.edge_ports() if port.switch == switch.id]
+        app.packet_out(switch, hosts, bytes.fromhex(QUERY))
 
 @app.on_link
 def repair(link):
