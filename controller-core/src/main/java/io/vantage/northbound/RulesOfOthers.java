@@ -3,13 +3,19 @@ package io.vantage.northbound;
 import io.vantage.model.DatapathId;
 import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of the rules of a switch that come before those of an app which {@linkplain
@@ -18,6 +24,15 @@ import java.util.function.Predicate;
  * @param rules by table, and then by descending priority
  */
 record RulesOfOthers(List<FlowRule> rules) implements Predicate<Match> {
+  /**
+   * These apps also have rules in the tables of each other, and on switches with a single table.
+   */
+  private static final Set<String> OWNERS_OF_STAGES =
+      Stream.of(Stage.values())
+          .map(Stage::owner)
+          .filter(owner -> !owner.equals(Stage.FORWARDING.owner()))
+          .collect(Collectors.toUnmodifiableSet());
+
   static RulesOfOthers on(NetworkView view, DatapathId dpid) {
     return new RulesOfOthers(
         DesiredRules.rulesOn(view, dpid, RulesOfOthers::comesFirst)
@@ -27,14 +42,23 @@ record RulesOfOthers(List<FlowRule> rules) implements Predicate<Match> {
             .toList());
   }
 
-  /** The built-in policies do not count, because they decide at the edge, whatever the path is. */
+  /**
+   * The built-in policies do not count, because they decide at the edge, whatever the path is. Nor
+   * does a fragment rule, because it only repeats another rule without its ports.
+   */
   private static boolean comesFirst(FlowRule rule) {
-    if (rule.table() <= Stage.FORWARDING.ordinal()) {
-      return !rule.isTableMiss() && !Stage.values()[rule.table()].owner().equals(rule.owner());
+    if (rule.match().get(Field.METADATA).filter(RulesOfOthers::isFragmentLabel).isPresent()) {
+      return false;
+    } else if (rule.table() <= Stage.FORWARDING.ordinal()) {
+      return !rule.isTableMiss() && !OWNERS_OF_STAGES.contains(rule.owner());
     }
     return AppStage.isOwn(rule.table())
         && !AppStage.yields(rule.table())
         && !(rule.isTableMiss() && rule.drops());
+  }
+
+  private static boolean isFragmentLabel(MatchField metadata) {
+    return (metadata.value() & TableLayout.FRAGMENT_BIT) != 0;
   }
 
   @Override

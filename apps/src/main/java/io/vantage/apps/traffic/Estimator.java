@@ -4,6 +4,7 @@ import io.vantage.apps.traffic.FlowPlacement.Demand;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
+import io.vantage.model.Port;
 import io.vantage.model.rule.Match;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
@@ -59,14 +60,12 @@ final class Estimator {
     List<LargeFlow> flows = all.stream().filter(flow -> flow.egress(topology).isPresent()).toList();
     double[] kbps = naturalDemands(flows, topology, metrics);
     Function<LargeFlow, List<Path>> pathsOf = pathFinder(topology, metrics);
-    Map<DatapathId, Predicate<Match>> others = new HashMap<>();
-    Function<DatapathId, Predicate<Match>> isDecided =
-        dpid -> others.computeIfAbsent(dpid, context::decidedByOthers);
+    Function<LargeFlow, Optional<DatapathId>> obstacleOf = obstacleFinder();
     Map<Match, Demand> demands = new HashMap<>();
     Map<Link, Double> capacities = new TreeMap<>();
     for (int i = 0; i < flows.size(); i++) {
       LargeFlow flow = flows.get(i);
-      List<Path> paths = undisturbed(flow, pathsOf.apply(flow), isDecided);
+      List<Path> paths = obstacleOf.apply(flow).isEmpty() ? pathsOf.apply(flow) : List.of();
       if (paths.isEmpty() || paths.getFirst().links().isEmpty()) {
         continue;
       }
@@ -134,22 +133,23 @@ final class Estimator {
   }
 
   /**
-   * Returns the paths on which no rule of others drops or diverts the flow. If one does on a
-   * shortest path, the result is empty, because a move must not lead a flow around a firewall.
+   * Returns a function that finds a switch where a rule of others may drop or forward a flow from a
+   * link. Such a flow must stay on its usual path, because a move could lead it into that rule, or
+   * around a firewall. Any switch counts, because only "forwarding" knows which path is the usual
+   * one.
    */
-  private static List<Path> undisturbed(
-      LargeFlow flow, List<Path> paths, Function<DatapathId, Predicate<Match>> isDecided) {
-    List<Path> undisturbed = new ArrayList<>();
-    for (Path path : paths) {
-      if (path.links().stream()
-          .map(Link::to)
-          .noneMatch(
-              port -> isDecided.apply(port.dpid()).test(LargeFlow.matchAt(port, flow.headers())))) {
-        undisturbed.add(path);
-      } else if (path.links().size() == paths.getFirst().links().size()) {
-        return List.of();
-      }
-    }
-    return undisturbed;
+  Function<LargeFlow, Optional<DatapathId>> obstacleFinder() {
+    Topology topology = context.network().topology();
+    Map<DatapathId, Predicate<Match>> others = new TreeMap<>();
+    topology.switches().keySet().forEach(dpid -> others.put(dpid, context.decidedByOthers(dpid)));
+    return flow ->
+        others.keySet().stream()
+            .filter(dpid -> others.get(dpid).test(flow.headers())) // This is a quick first check.
+            .flatMap(dpid -> topology.portsOf(dpid).stream().map(Port::connectPoint))
+            .filter(port ->
+                !context.paths().isEdge(port)
+                    && others.get(port.dpid()).test(LargeFlow.matchAt(port, flow.headers())))
+            .map(ConnectPoint::dpid)
+            .findFirst();
   }
 }

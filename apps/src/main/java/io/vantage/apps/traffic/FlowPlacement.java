@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * Chooses a path for each large flow. It must be a pure function, and should return within 100 ms.
- * It is called whenever the flows, their demands or the links have changed.
+ * It is called whenever the flows, their demands or the links have changed. While it throws
+ * exceptions, all flows take their usual paths.
  */
 @PublicApi
 @FunctionalInterface

@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,13 +88,29 @@ final class Planner {
     if (solved.isEmpty() || hasRules || !routes.isEmpty() || !flows.isEmpty()) {
       Steering rules = Steering.read(context);
       hasRules = !rules.isEmpty();
-      Problem problem = estimator.estimate(flows);
-      if (!solved.equals(Optional.of(problem))) {
-        routes = place(flows, problem, rules);
-        solved = Optional.of(problem);
+      try {
+        plan(flows, rules);
+      } finally {
+        var _ = context.removeFlows(rules.unused(routes));
+        step(rules);
       }
-      var _ = context.removeFlows(rules.unused(routes));
-      step(rules);
+    }
+  }
+
+  /** If the placement throws an exception, no route remains, because an old one may be unsafe. */
+  private void plan(List<LargeFlow> flows, Steering rules) {
+    Problem problem = estimator.estimate(flows);
+    if (!solved.equals(Optional.of(problem))) {
+      Map<Match, Route> before = routes;
+      solved = Optional.empty();
+      routes = Map.of();
+      routes =
+          place(
+              flows,
+              problem,
+              flow ->
+                  Optional.ofNullable(before.get(flow.headers())).or(() -> rules.routeOf(flow)));
+      solved = Optional.of(problem);
     }
   }
 
@@ -115,14 +132,11 @@ final class Planner {
     }
   }
 
-  private Map<Match, Route> place(List<LargeFlow> all, Problem problem, Steering rules) {
+  private Map<Match, Route> place(
+      List<LargeFlow> all, Problem problem, Function<LargeFlow, Optional<Route>> routeOf) {
     List<LargeFlow> flows =
         all.stream().filter(flow -> problem.demands().containsKey(flow.headers())).toList();
-    List<Optional<Route>> old =
-        flows.stream()
-            .map(flow ->
-                Optional.ofNullable(routes.get(flow.headers())).or(() -> rules.routeOf(flow)))
-            .toList();
+    List<Optional<Route>> old = flows.stream().map(routeOf).toList();
     List<Demand> demands =
         IntStream.range(0, flows.size())
             .mapToObj(i -> withCurrent(problem.demands().get(flows.get(i).headers()), old.get(i)))

@@ -1,6 +1,7 @@
 package io.vantage.apps.traffic;
 
 import io.vantage.annotation.PublicApi;
+import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -90,10 +91,12 @@ public class TrafficEngineering implements App {
         planner.updateSoon();
       }
     });
-    context.serve("GET", "large-flows", _ -> list(planner.flows(), Steering.read(context)));
+    context.serve(
+        "GET", "large-flows", _ -> list(planner.flows(), Steering.read(context), estimator));
   }
 
-  private static List<Listed> list(List<LargeFlow> flows, Steering rules) {
+  private static List<Listed> list(List<LargeFlow> flows, Steering rules, Estimator estimator) {
+    var obstacleOf = estimator.obstacleFinder();
     List<Listed> list = new ArrayList<>();
     for (LargeFlow flow : flows) {
       Optional<Steering.Route> route = rules.routeOf(flow);
@@ -106,11 +109,16 @@ public class TrafficEngineering implements App {
               route.map(Steering.Route::switches).orElse(List.of()),
               route
                   .map(Steering.Route::reason)
-                  .orElse(
-                      flow.egress(rules.topology()).isEmpty()
-                          ? "it is routed, or its receiver is unknown"
-                          : "it keeps its usual path")));
+                  .orElseGet(() -> whyUnmoved(flow, rules, obstacleOf.apply(flow)))));
     }
     return list;
+  }
+
+  private static String whyUnmoved(LargeFlow flow, Steering rules, Optional<DatapathId> obstacle) {
+    if (flow.egress(rules.topology()).isEmpty()) {
+      return "it is routed, or its receiver is unknown";
+    }
+    return "it keeps its usual path"
+        + obstacle.map(dpid -> ", because a rule on switch " + dpid + " matches it").orElse("");
   }
 }

@@ -2,12 +2,16 @@ package io.vantage.apps.traffic;
 
 import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.forwarding.Forwarding;
+import io.vantage.apps.fragments.Fragments;
+import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
 import io.vantage.model.layout.AppStage;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.text.RuleText;
@@ -15,6 +19,7 @@ import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.path.LinkMetrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -30,11 +35,14 @@ class TrafficEngineeringTest {
   private static final List<Integer> LARGE = List.of(80, 81);
   private static final ConnectPoint LONG_WAY = at(4, 1);
 
-  private final Fabric fabric = Fabric.cluster(3, () -> List.of(new Forwarding()));
+  private final Fabric fabric =
+      Fabric.cluster(3, () -> List.of(new Fragments(), new Segments(), new Forwarding()));
   private final List<FakeHost> hosts = fabric.ring(5);
   private final FakeHost sender = hosts.get(0);
   private final FakeHost receiver = hosts.get(1);
-  private final App app = new TrafficEngineering("te", new Annealing());
+  private FlowPlacement placement = new Annealing();
+  private final App app =
+      new TrafficEngineering("te", (flows, capacities) -> placement.place(flows, capacities));
   private int sent;
 
   @BeforeEach
@@ -214,6 +222,57 @@ class TrafficEngineeringTest {
 
     assertThat(send(5)).isZero();
     LARGE.forEach(port -> assertThat(receiver.heardUdp(sender, port)).isEqualTo(arrivedBefore));
+  }
+
+  @Test
+  void shouldMoveNoFlowAroundADropRuleOnAUsualPathThatIsNotTheShortest() {
+    addRule(4, "table=5,udp,actions=drop");
+    String weight = LinkMetrics.Setting.WEIGHT.key(new Link(at(1, 2), at(2, 1)));
+    fabric.network().apply(new NetworkCommand.SetConfiguration(weight, "100"));
+    fabric.configure(new Forwarding(), new Forwarding.Settings(true, "weight", 1000, true));
+    fabric.advance(Duration.ofSeconds(5));
+
+    send(10);
+
+    LARGE.forEach(port -> assertThat(receiver.heardUdp(sender, port)).isZero());
+    assertThat(listed()).contains("a rule on switch 0000000000000004");
+  }
+
+  @Test
+  void shouldMoveAFlowBesideTheFragmentRulesOfAnotherPort() {
+    addRule(4, "table=5,udp,udp_dst=22,actions=drop");
+    send(5);
+
+    assertThat(send(5)).isEqualTo(5 * PACKETS_PER_SECOND);
+    assertEachPacketHasArrivedOnce();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3/9", "1/9,2/9"})
+  void shouldMoveAFlowBesideSegments(String ports) {
+    fabric.configure(new Segments(), new Segments.Settings(List.of("one ports=" + ports)));
+    fabric.advance(Duration.ofSeconds(5));
+    fabric.introduce(sender, receiver);
+    send(5);
+
+    assertThat(send(5)).isEqualTo(5 * PACKETS_PER_SECOND);
+    assertEachPacketHasArrivedOnce();
+  }
+
+  @Test
+  void shouldReturnAllFlowsToTheirUsualPathsIfThePlacementFails() {
+    send(5);
+    placement =
+        (_, _) -> {
+          throw new ArithmeticException("a mistake");
+        };
+
+    declare(LONG_WAY, 18);
+    declare(at(4, 2), 18);
+
+    assertThatThrownBy(() -> fabric.advance(Duration.ofSeconds(2)))
+        .hasMessageContaining("a mistake");
+    assertThat(rulesOfApp()).noneMatch(rule -> rule.dpid().equals(LONG_WAY.dpid()));
   }
 
   @Test
