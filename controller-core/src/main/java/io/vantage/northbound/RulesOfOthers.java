@@ -14,8 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A snapshot of the rules of a switch that come before those of an app which {@linkplain
@@ -25,13 +23,19 @@ import java.util.stream.Stream;
  */
 record RulesOfOthers(List<FlowRule> rules) implements Predicate<Match> {
   /**
-   * These apps also have rules in the tables of each other, and on switches with a single table.
+   * The built-in policies decide at the edge, whatever the path is. The last two apps come after an
+   * app that yields, but they also have rules in the first table.
    */
-  private static final Set<String> OWNERS_OF_STAGES =
-      Stream.of(Stage.values())
-          .map(Stage::owner)
-          .filter(owner -> !owner.equals(Stage.FORWARDING.owner()))
-          .collect(Collectors.toUnmodifiableSet());
+  private static final Set<String> IGNORED_OWNERS =
+      Set.of(
+          "acl",
+          "port-security",
+          "limits",
+          "mirror",
+          "segments",
+          "balancer",
+          "forwarding",
+          "router");
 
   static RulesOfOthers on(NetworkView view, DatapathId dpid) {
     return new RulesOfOthers(
@@ -42,15 +46,12 @@ record RulesOfOthers(List<FlowRule> rules) implements Predicate<Match> {
             .toList());
   }
 
-  /**
-   * The built-in policies do not count, because they decide at the edge, whatever the path is. Nor
-   * does a fragment rule, because it only repeats another rule without its ports.
-   */
+  /** A fragment rule does not count, because it only repeats another rule without its ports. */
   private static boolean comesFirst(FlowRule rule) {
     if (rule.match().get(Field.METADATA).filter(RulesOfOthers::isFragmentLabel).isPresent()) {
       return false;
     } else if (rule.table() <= Stage.FORWARDING.ordinal()) {
-      return !rule.isTableMiss() && !OWNERS_OF_STAGES.contains(rule.owner());
+      return !rule.isTableMiss() && !IGNORED_OWNERS.contains(rule.owner());
     }
     return AppStage.isOwn(rule.table())
         && !AppStage.yields(rule.table())

@@ -203,8 +203,8 @@ final class Planner {
         kbps > 0.99 * flow.kbps()
             && path.links().stream()
                 .allMatch(link -> problem.capacitiesKbps().get(link) > 1.01 * kbps);
-    return (isLimitedByHosts ? "its hosts limit it to about " : "this path has room for ")
-        + mbps(kbps);
+    return "this path has room for "
+        + (isLimitedByHosts ? "all that its hosts can send" : mbps(kbps));
   }
 
   private static String mbps(double kbps) {

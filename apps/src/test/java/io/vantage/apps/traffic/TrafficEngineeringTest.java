@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.fragments.Fragments;
+import io.vantage.apps.portsecurity.PortSecurity;
 import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
@@ -105,7 +106,7 @@ class TrafficEngineeringTest {
     declare(fabric.network().view().topology().host(sender.mac(), 0).orElseThrow().location(), 17);
 
     assertThat(send(10)).isZero();
-    assertThat(listed()).contains("its hosts limit it").doesNotContain("has room");
+    assertThat(listed()).contains("all that its hosts can send").doesNotContain("Mbit/s");
   }
 
   @Test
@@ -257,6 +258,16 @@ class TrafficEngineeringTest {
 
     assertThat(send(5)).isEqualTo(5 * PACKETS_PER_SECOND);
     assertEachPacketHasArrivedOnce();
+  }
+
+  @Test
+  void shouldMoveAFlowBesidePortSecurity() {
+    fabric.install(new PortSecurity());
+    fabric.rest();
+    fabric.introduce(sender, receiver);
+    send(5);
+
+    assertThat(send(5)).isEqualTo(5 * PACKETS_PER_SECOND);
   }
 
   @Test
