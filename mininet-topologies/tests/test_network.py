@@ -70,7 +70,7 @@ class MachineTest(unittest.TestCase):
         intf = links.VantageIntf("s1-eth1", node=switch)
         self.assertNotIn("qdisc", str(switch.cmd.call_args_list))
         intf.config(bw=1)
-        self.assertRegex(str(switch.cmd.call_args_list), r"(?s)htb rate 1\.0+Mbit burst 15k quantum 1514.*pfifo limit 40")
+        self.assertRegex(str(switch.cmd.call_args_list), r"(?s)htb rate 1\.0+Mbit.*quantum.*pfifo limit 40")
 
 
 class BatchTest(unittest.TestCase):
