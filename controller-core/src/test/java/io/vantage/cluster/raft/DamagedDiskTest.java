@@ -254,6 +254,40 @@ class DamagedDiskTest {
   }
 
   @Test
+  void shouldNotFoundAClusterAgainWhileTheOnlyReplicaWithDataIsOff() {
+    start(3);
+    commit("first");
+    cluster.agreed(P1);
+    stopAll();
+    delete(1, ".*");
+    delete(2, ".*");
+
+    cluster.launch(id(1));
+    cluster.launch(id(2));
+
+    assertThatNobodyLeads();
+    assertThat(cluster.log(id(1), PartitionId.SYSTEM).fault().orElseThrow())
+        .contains("waits for r3");
+    cluster.launch(id(3));
+    assertThatNobodyLeads();
+    assertThat(cluster.log(id(1), PartitionId.SYSTEM).fault().orElseThrow())
+        .contains("If the majority is lost");
+  }
+
+  @Test
+  void shouldFoundAClusterWhenItsLastReplicaStarts() {
+    cluster = LocalCluster.inMemory(3, directory, network, 1);
+    cluster.launch(id(1));
+    cluster.launch(id(2));
+    assertThatNobodyLeads();
+
+    cluster.launch(id(3)).join();
+
+    commit("first");
+    assertThat(cluster.agreed(P1)).containsExactly("first");
+  }
+
+  @Test
   void shouldNameALogFileOfAnotherReplica() throws IOException {
     start(1);
     commit("of another cluster");

@@ -30,9 +30,10 @@ import org.slf4j.LoggerFactory;
  *   <li>Its disk is not empty, and no other replica knows of entries that are missing from that
  *       disk. The replica may then vote. Heartbeats keep telling what each disk holds, so that a
  *       disk that was rolled back is noticed.
- *   <li>No replica has ever had a leader in any partition, so the cluster is new. After a timeout,
- *       responses from a majority are enough for this. The system partition decides that once, and
- *       gives all partitions their votes. So a folder that is deleted later is never new.
+ *   <li>Every voter has responded, and none has ever had a leader in any partition, so the cluster
+ *       is new. A majority is not enough, because the silent replica may be the only one that still
+ *       has the data. The system partition decides that once, and gives all partitions their votes.
+ *       So a folder that is deleted later is never new.
  *   <li>Otherwise its disk was lost, damaged, copied or rolled back. The replica waits until so
  *       many others have responded that every earlier majority includes one of them. From their
  *       responses it learns the latest term. It does not follow a leader of an earlier term. It may
@@ -58,7 +59,7 @@ public final class NonVotingRejoin {
   private final ClusterSettings settings;
   private final Voters voters;
   private final Peers peers;
-  private final Map<ReplicaId, PartitionStatus> statuses = new HashMap<>();
+  private final Map<ReplicaId, PartitionStatus> statuses = new ConcurrentHashMap<>();
 
   /** For each other replica, the last committed index that is known to have been on its disk. */
   private final Map<ReplicaId, Long> knownCommitted = new ConcurrentHashMap<>();
@@ -73,6 +74,8 @@ public final class NonVotingRejoin {
 
   /** Whether this process took part in forming a new cluster. Thread-safe. */
   public volatile boolean founded;
+
+  private final long startNanos = System.nanoTime();
 
   private long firstResponseNanos;
   private boolean isFounding;
@@ -126,13 +129,33 @@ public final class NonVotingRejoin {
     return diskLost;
   }
 
-  /** Returns why this replica cannot get its lost data back, if that is so. Thread-safe. */
+  /** Returns why this replica cannot get its data, if that is so. Thread-safe. */
   public Optional<String> fault() {
-    return lacksIntactMajority && needsStatuses()
+    if (!needsStatuses()) {
+      return Optional.empty();
+    } else if (lacksIntactMajority) {
+      return Optional.of(
+          "its data is missing or damaged here, and on too many other replicas to be repaired."
+              + " See \"If the majority is lost\" in docs/operations/backup.md");
+    }
+    List<String> silent = silentVoters().stream().map(ReplicaId::name).toList();
+    boolean isOverdue = System.nanoTime() - startNanos > lateResponseTimeout().toNanos();
+    return replica.partition.isSystem() && mayBeNew() && isOverdue && !silent.isEmpty()
         ? Optional.of(
-            "its data is missing or damaged here, and on too many other replicas to be repaired."
-                + " See \"If the majority is lost\" in docs/operations/backup.md")
+            "this replica has no data yet, and waits for %s. A new cluster starts when all of its replicas run"
+                .formatted(String.join(", ", silent)))
         : Optional.empty();
+  }
+
+  /** Returns whether neither this disk nor any response shows an earlier leader. Thread-safe. */
+  private boolean mayBeNew() {
+    return voters.ids().contains(settings.local())
+        && !peers.hasHistory
+        && statuses.values().stream().noneMatch(PartitionStatus::hasHistory);
+  }
+
+  private List<ReplicaId> silentVoters() {
+    return voters.others().stream().filter(id -> !statuses.containsKey(id)).toList();
   }
 
   /** Lets the only voter start by itself. Thread-safe. */
@@ -210,12 +233,8 @@ public final class NonVotingRejoin {
       return;
     }
     boolean isVoter = voters.ids().contains(settings.local());
-    boolean isNew =
-        isVoter
-            && !peers.hasHistory
-            && statuses.values().stream().noneMatch(PartitionStatus::hasHistory);
-    // The only replica with data may respond last, so wait before treating the cluster as new.
-    if (isNew && replica.partition.isSystem() && haveResponded(lateResponseTimeout())) {
+    boolean isNew = mayBeNew();
+    if (isNew && replica.partition.isSystem() && silentVoters().isEmpty()) {
       foundCluster();
       return;
     }
