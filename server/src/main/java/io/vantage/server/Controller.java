@@ -7,6 +7,7 @@ import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.AtomixCluster;
+import io.vantage.cluster.raft.ClusterLabel;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.cluster.transport.Transport;
@@ -200,11 +201,12 @@ public final class Controller implements AutoCloseable {
             HIDDEN_KEYS.or(key -> key.startsWith(ManualTransfers.KEY)));
   }
 
-  private static Cluster openCluster(
+  private Cluster openCluster(
       ClusterSettings membership,
       Environment environment,
       Function<PartitionId, StateMachine> machines) {
     try {
+      new ClusterLabel(membership.directory()).require(settings.clusterId());
       return new AtomixCluster(
           membership, environment.transport(), machines, environment.diskFailed());
     } catch (UncheckedIOException | IllegalStateException e) {

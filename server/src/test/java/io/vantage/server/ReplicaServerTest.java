@@ -139,6 +139,21 @@ class ReplicaServerTest {
     assertThat(file).hasContent(content);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"other", ""})
+  void shouldRefuseTheDataOfAnotherClusterEvenAlone(String id) throws IOException {
+    String common = "openflow.port = 0, http.port = 0, cluster.id = ";
+    String own = common + '"' + id + '"';
+    try (ReplicaServer node = new ReplicaServer(settings("data", own))) {
+      node.start();
+      await().until(() -> node.health().ready());
+    }
+
+    assertThatThrownBy(() -> new ReplicaServer(settings("data", common + "ours")).close())
+        .hasMessageContainingAll("data of another cluster", "cluster.id = \"" + id + '"');
+    new ReplicaServer(settings("data", own)).close();
+  }
+
   @Test
   void shouldNameTheCertificateThatIsNone() throws IOException {
     Files.writeString(directory.resolve("cert.pem"), "nonsense");

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
 
-  private static final String PARTITIONS = "partitions";
+  static final String PARTITIONS = "partitions";
 
   /**
    * The data format, the initial and current number of partitions, and a checksum of both lines.

@@ -19,6 +19,7 @@ import org.slf4j.event.Level;
  * @param members the initial members of a new cluster, or the addresses of the members of an
  *     existing one. The list includes this replica.
  * @param joins whether this replica waits until an existing cluster adds it
+ * @param clusterId the cluster whose data the directory must hold, or an empty string for any
  * @param credentials the directory with the certificates, or empty for the user's default directory
  * @param partitions the number of data partitions of a new cluster
  * @param timing the timeouts of Raft
@@ -31,6 +32,7 @@ public record ReplicaSettings(
     ReplicaId replica,
     List<Replica> members,
     boolean joins,
+    String clusterId,
     Path dataDirectory,
     Optional<Path> credentials,
     int partitions,

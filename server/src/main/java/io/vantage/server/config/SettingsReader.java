@@ -164,6 +164,7 @@ public final class SettingsReader {
         new ReplicaId(problems.isEmpty() ? replica : "none"),
         members,
         joins,
+        values.section("cluster").text("id"),
         base.resolve(values.name("data-directory")).normalize(),
         path(values, "credentials")
             .or(() -> Optional.of(base).filter(here -> Files.exists(here.resolve("ca.crt")))),

@@ -2,6 +2,7 @@ package io.vantage.server.local;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.vantage.cluster.raft.ClusterLabel;
 import io.vantage.server.config.SettingsReader;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -190,12 +192,26 @@ public record LocalCluster(Path directory) {
   /** Writes the configuration files of a new cluster, or rewrites those of an existing one. */
   public List<LocalReplica> setUp(LocalClusterPlan plan) throws IOException {
     List<LocalReplica> replicas = possibleReplicas().limit(plan.replicas()).toList();
+    String id = id();
     for (LocalReplica replica : replicas) {
       Files.createDirectories(replica.directory());
-      Files.writeString(replica.configFile(), plan.configuration(replica));
+      Files.writeString(replica.configFile(), plan.configuration(replica, id));
     }
     Files.writeString(planFile(), plan.sizeText());
     return replicas;
+  }
+
+  /** Returns the ID that the settings give the existing data, or a new one if there is no data. */
+  private String id() {
+    if (possibleReplicas().noneMatch(replica -> new ClusterLabel(replica.data()).hasData())) {
+      return ClusterLabel.newId();
+    }
+    return replicas().stream()
+        .map(replica -> SettingsReader.values(replica.configFile()).get("cluster.id"))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse("")
+        .toString();
   }
 
   /**
@@ -261,7 +277,7 @@ public record LocalCluster(Path directory) {
         : Optional.empty();
   }
 
-  private Path planFile() {
+  Path planFile() {
     return directory.resolve("cluster");
   }
 

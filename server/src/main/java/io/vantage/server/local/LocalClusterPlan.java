@@ -82,9 +82,11 @@ public record LocalClusterPlan(
     var _ = SettingsReader.read(values(first), first.directory());
   }
 
-  String configuration(LocalReplica replica) {
+  String configuration(LocalReplica replica, String clusterId) {
+    Map<String, Object> values = values(replica);
+    values.put("cluster.id", clusterId);
     return "# Written by 'vantage cluster start', which overwrites it on every start.\n"
-        + SettingsReader.text(values(replica));
+        + SettingsReader.text(values);
   }
 
   private Map<String, Object> values(LocalReplica replica) {

@@ -22,9 +22,11 @@ import io.vantage.network.TestNetwork;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.cluster.PortUserFinder;
-import io.vantage.server.cli.cluster.RunCommand;
 import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
+import io.vantage.server.local.ReplacedCluster;
+import io.vantage.server.local.RunDirectories;
 import io.vantage.server.rest.TestApi;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -401,12 +403,62 @@ class CommandLineTest {
   }
 
   @Test
+  void shouldDeleteKeptStateOnlyWhenItIsToldTo(@TempDir Path parent) throws IOException {
+    RunDirectories run = RunDirectories.of(parent, 6653);
+    run.beginEmpty();
+    Files.createFile(run.last().resolve("first"));
+    run.keep();
+
+    run.beginEmpty();
+    Files.createFile(run.last().resolve("second"));
+    run.beginEmpty();
+    run.keep();
+
+    assertThat(run.last()).isEmptyDirectory();
+    assertThat(run.kept().toFile().list()).containsExactly("first");
+    run.clean();
+    assertThat(parent).isEmptyDirectory();
+  }
+
+  @Test
+  void shouldCheckABackupBeforeItDeletesAnything(@TempDir Path cluster) throws IOException {
+    LocalReplica replica =
+        new LocalCluster(cluster).setUp(new LocalClusterPlan(1, 1, List.of(), "text")).get(0);
+    Path export =
+        Files.writeString(Files.createDirectory(replica.data()).resolve("a.yaml"), "format: 1");
+
+    Run run = Run.execute("cluster", "start", "--clean", "--restore=" + export, "--dir=" + cluster);
+
+    assertThat(run.err()).contains(export + " is not a backup");
+    assertThat(export).exists();
+  }
+
+  @Test
+  void shouldPutBackTheClusterThatAFailedStartHasReplaced(@TempDir Path directory)
+      throws IOException {
+    LocalCluster cluster = new LocalCluster(directory);
+    LocalClusterPlan plan = new LocalClusterPlan(1, 1, List.of(), "text");
+    Path data = Files.createDirectory(cluster.setUp(plan).get(0).data());
+    ReplacedCluster replaced = new ReplacedCluster(cluster);
+    replaced.setAside();
+    cluster.setUp(new LocalClusterPlan(3, 3, List.of(), "text"));
+    assertThat(data).doesNotExist();
+
+    assertThat(replaced.putBack()).isTrue();
+
+    assertThat(data).exists();
+    assertThat(cluster.sizeText()).contains(plan.sizeText());
+    assertThat(directory.toFile().list()).containsOnly("r1", "cluster");
+  }
+
+  @Test
   @Tag("python")
-  void shouldNotDeleteTheStateOfARunningController(@TempDir Path run) throws IOException {
-    Path lock = Files.createDirectory(run.resolve("data")).resolve("lock");
+  void shouldNotDeleteTheStateOfARunningController(@TempDir Path parent) throws IOException {
+    RunDirectories run = RunDirectories.of(parent, 6653);
+    Path lock = Files.createDirectories(run.last().resolve("data")).resolve("lock");
     try (Holder other =
         Holder.with("import fcntl; f=open('%s','w'); fcntl.lockf(f,2)".formatted(lock))) {
-      assertThatThrownBy(() -> RunCommand.clear(run)).hasMessageContaining("another 'vantage run'");
+      assertThatThrownBy(run::beginEmpty).hasMessageContaining("another 'vantage run'");
       assertThat(lock).exists();
     }
   }

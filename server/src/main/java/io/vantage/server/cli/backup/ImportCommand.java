@@ -1,6 +1,7 @@
 package io.vantage.server.cli.backup;
 
 import io.vantage.server.api.cluster.BackupApi;
+import io.vantage.server.cli.base.InputFiles;
 import io.vantage.server.cli.base.LocalCommand;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -25,6 +26,7 @@ public final class ImportCommand extends LocalCommand {
 
   @Override
   public Integer call() {
-    return upload.send(file, BackupApi.MAX_EXPORT_BYTES, upload.backups()::importState);
+    return upload.send(
+        file, InputFiles.read(file, BackupApi.MAX_EXPORT_BYTES), upload.backups()::importState);
   }
 }

@@ -10,7 +10,6 @@ import io.vantage.server.api.cluster.BackupApi.DifferenceResponse;
 import io.vantage.server.api.cluster.BackupApi.ItemChange;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.ExitCode;
-import io.vantage.server.cli.base.InputFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,10 +39,9 @@ final class Upload extends ApiOptions {
 
   /** Sends a file, prints the changes or the errors in the file, and returns the exit code. */
   int send(
-      Path file, int maxBytes, BiFunction<ApplyOptions, byte[], DifferenceResponse> operation) {
+      Path file, byte[] contents, BiFunction<ApplyOptions, byte[], DifferenceResponse> operation) {
     try {
-      DifferenceResponse difference =
-          operation.apply(new ApplyOptions(dryRun, limit), InputFiles.read(file, maxBytes));
+      DifferenceResponse difference = operation.apply(new ApplyOptions(dryRun, limit), contents);
       warn(difference.warnings());
       print(difference, describe(difference));
       if (!dryRun) {

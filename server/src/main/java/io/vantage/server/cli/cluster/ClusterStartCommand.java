@@ -1,7 +1,5 @@
 package io.vantage.server.cli.cluster;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import io.vantage.server.api.cluster.HealthApi.HealthResponse;
 import io.vantage.server.cli.backup.RestoreCommand;
 import io.vantage.server.cli.base.CliException;
@@ -13,6 +11,7 @@ import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.local.RelayAddresses;
+import io.vantage.server.local.ReplacedCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.Socket;
@@ -66,7 +65,10 @@ final class ClusterStartCommand extends LocalCommand {
       description = "'text' (default) or 'json'.")
   private String logFormat = "text";
 
-  @Option(names = "--clean", description = "Deletes the data of an earlier start before starting.")
+  @Option(
+      names = "--clean",
+      description =
+          "Starts without the data of an earlier start, and deletes that once the new cluster is ready.")
   private boolean clean;
 
   @Option(
@@ -101,25 +103,27 @@ final class ClusterStartCommand extends LocalCommand {
   @Override
   public Integer call() throws Exception {
     LocalClusterPlan plan = orUsageError(this::plan);
+    Optional<RestoreCommand> restore = backup.map(RestoreCommand::ofChecked);
     LocalCluster cluster = directory.clusterToStart();
     RunningReplica.requireNone(
         directory.runningReplicas().stream().filter(replica -> !replica.isOf(cluster)).toList());
     List<LocalReplica> started = new CopyOnWriteArrayList<>();
-    Thread killStarted = new Thread(() -> started.forEach(LocalReplica::kill), "undo-start");
-    Runtime.getRuntime().addShutdownHook(killStarted);
+    ReplacedCluster replaced = new ReplacedCluster(cluster);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> undo(started, replaced), "undo-start"));
     try {
-      cluster.exclusively(() -> launch(cluster, plan, started));
+      cluster.exclusively(() -> launch(cluster, plan, started, replaced));
       awaitReady(started, timeoutSeconds, out());
-      int restored = backup.map(file -> restore(file, started.get(0))).orElse(ExitCode.OK);
+      int restored = restore.map(command -> run(command, started.get(0))).orElse(ExitCode.OK);
       if (restored != ExitCode.OK) {
         return restored;
       }
       if (!cluster.rememberAsLastStarted()) {
         err().println("no home directory: pass --dir to later commands");
       }
+      replaced.delete();
       started.clear();
     } finally {
-      started.forEach(LocalReplica::kill);
+      undo(started, replaced);
     }
     cluster.running().stream()
         .findFirst()
@@ -127,27 +131,44 @@ final class ClusterStartCommand extends LocalCommand {
     return ExitCode.OK;
   }
 
+  /** Ends the replicas of a start that has failed, and brings back the data that it replaced. */
+  private synchronized void undo(List<LocalReplica> started, ReplacedCluster replaced) {
+    started.forEach(LocalReplica::kill);
+    started.clear();
+    try {
+      if (replaced.putBack()) {
+        err().println("the data of the earlier start was kept");
+      }
+    } catch (IOException e) {
+      err().println("the data of the earlier start is still in a folder replaced-*: " + e);
+    }
+  }
+
   private LocalClusterPlan plan() {
     LocalClusterPlan plan =
         new LocalClusterPlan(replicas, partitions.orElse(replicas), apps, logFormat);
     plan.check();
     if (backup.isPresent()) {
-      checkArgument(Files.isReadable(backup.get()), "--restore: cannot read %s", backup.get());
+
       plan = plan.awaitingRestore();
     }
     return overWan ? plan.throughWanEmulator() : plan;
   }
 
   /** Runs {@code vantage restore}, which prints its own result, and returns its exit code. */
-  private int restore(Path file, LocalReplica at) {
-    return new CommandLine(new RestoreCommand())
+  private int run(RestoreCommand restore, LocalReplica at) {
+    return new CommandLine(restore)
         .setOut(out())
         .setErr(err())
         .setExecutionExceptionHandler(spec.commandLine().getExecutionExceptionHandler())
-        .execute("--url", at.url(), file.toString());
+        .execute("--url", at.url(), "--", backup.orElseThrow().toString());
   }
 
-  private int launch(LocalCluster cluster, LocalClusterPlan plan, List<LocalReplica> started)
+  private int launch(
+      LocalCluster cluster,
+      LocalClusterPlan plan,
+      List<LocalReplica> started,
+      ReplacedCluster replaced)
       throws IOException {
     boolean resume = shouldResume(cluster);
     boolean needsWanEmulator = resume ? cluster.isOverWan() : overWan;
@@ -156,7 +177,7 @@ final class ClusterStartCommand extends LocalCommand {
           ExitCode.UNREACHABLE,
           "the emulated network for --over-wan is not running. Start it with 'vantage wan run'");
     }
-    for (LocalReplica replica : resume ? cluster.stopped() : setUp(cluster, plan)) {
+    for (LocalReplica replica : resume ? cluster.stopped() : setUp(cluster, plan, replaced)) {
       replica.start(ReplicaProcess.command(replica));
       started.add(replica);
     }
@@ -189,7 +210,8 @@ final class ClusterStartCommand extends LocalCommand {
     }
   }
 
-  private List<LocalReplica> setUp(LocalCluster cluster, LocalClusterPlan plan) throws IOException {
+  private List<LocalReplica> setUp(
+      LocalCluster cluster, LocalClusterPlan plan, ReplacedCluster replaced) throws IOException {
     String running =
         cluster.running().stream().map(LocalReplica::id).collect(Collectors.joining(", "));
     if (!running.isEmpty()) {
@@ -201,7 +223,7 @@ final class ClusterStartCommand extends LocalCommand {
       PortUserFinder.requireFree(cluster.replica(i));
     }
     if (clean) {
-      cluster.clean();
+      replaced.setAside();
     }
     Optional<String> sizeText = cluster.sizeText();
     if (sizeText.isPresent() && !plan.sizeText().equals(sizeText.get())) {

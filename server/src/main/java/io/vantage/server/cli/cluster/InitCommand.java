@@ -7,6 +7,7 @@ import com.google.common.net.InternetDomainName;
 import com.typesafe.config.ConfigUtil;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.ClusterLabel;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
@@ -106,10 +107,13 @@ public final class InitCommand extends LocalCommand {
     Files.createDirectories(directory);
     Authority authority = Authority.create(files());
     files().createToken();
+    String clusterId = ClusterLabel.newId();
     for (Replica member : members) {
       authority.issueToReplica(member.id().name(), List.of(member.host()), Authority.DAYS);
       Files.writeString(
-          file(member), configurationText(member, members), StandardOpenOption.CREATE_NEW);
+          file(member),
+          configurationText(member, members, clusterId),
+          StandardOpenOption.CREATE_NEW);
       if (remoteApi) {
         linkCredentials(member.host());
       }
@@ -126,7 +130,8 @@ public final class InitCommand extends LocalCommand {
                     vantage replica run --config /etc/vantage/vantage.conf
                     (or, with the Debian package: sudo systemctl enable --now vantage)
               %s
-              The cluster works as long as %d of %d replicas run. See docs/operations/deploy.md
+              The first start needs all replicas. The cluster then works as long as %d of %d replicas run.
+              See docs/operations/deploy.md
               """,
               insecureSwitches
                   ? "Switches connect without TLS."
@@ -221,7 +226,7 @@ public final class InitCommand extends LocalCommand {
     return address.isLoopbackAddress() || address.isAnyLocalAddress();
   }
 
-  private String configurationText(Replica member, List<Replica> members) {
+  private String configurationText(Replica member, List<Replica> members, String clusterId) {
     return """
     # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/deploy/vantage.conf
     # `replica` and the names of its files differ between replicas. All else must be the same on all of them.
@@ -242,7 +247,8 @@ public final class InitCommand extends LocalCommand {
       http { bind = "%s", port = %d }
 
       apps = %s
-
+      # The replica refuses the data of a cluster with another ID.
+      cluster.id = "%s"
       # For one data centre. On a WAN: an election timeout of at least ten round-trip times.
       cluster { election-timeout = 400ms, heartbeat = 100ms }
     }
@@ -270,7 +276,8 @@ public final class InitCommand extends LocalCommand {
                 : "Only this machine reaches the API and the web UI.",
             remoteApi ? "0.0.0.0" : "127.0.0.1",
             LocalReplica.HTTP_PORT,
-            LocalCluster.DEFAULT_APPS);
+            LocalCluster.DEFAULT_APPS,
+            clusterId);
   }
 
   /** A replica and its files, for {@code --json}. */

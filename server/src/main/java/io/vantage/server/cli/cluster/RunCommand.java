@@ -1,7 +1,5 @@
 package io.vantage.server.cli.cluster;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.vantage.server.ReplicaServer;
 import io.vantage.server.Restart;
 import io.vantage.server.cli.base.CliException;
@@ -13,12 +11,11 @@ import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
+import io.vantage.server.local.RunDirectories;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +28,8 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Runs a controller with one replica until Ctrl-C.",
-      "It logs to the screen. It starts without the hosts, rules and settings of the last run, unless --keep is"
-          + " given. For three replicas, use 'vantage cluster start'."
+      "It logs to the screen. Without --keep, it starts with no hosts, rules or settings, and leaves the kept ones"
+          + " alone. For three replicas, use 'vantage cluster start'."
     },
     footer = "  vantage run --apps learning-switch")
 public final class RunCommand extends LocalCommand {
@@ -80,8 +77,14 @@ public final class RunCommand extends LocalCommand {
       description = "TCP port of the web UI and the REST API (default: 8181).")
   private int http = LocalReplica.HTTP_PORT;
 
-  @Option(names = "--keep", description = "Keeps the state of the last run.")
+  @Option(
+      names = "--keep",
+      description =
+          "Continues with the state of the last run with --keep, or else of the last run, and keeps it.")
   private boolean keep;
+
+  @Option(names = "--clean", description = "Deletes the kept state before starting.")
+  private boolean clean;
 
   @Option(
       names = {"-v", "--verbose"},
@@ -97,9 +100,15 @@ public final class RunCommand extends LocalCommand {
     }
     PortUserFinder.requireFree(bind, port(), "--port");
     PortUserFinder.requireFree(LOOPBACK, http, "--http");
-    ReplicaSettings settings = settings(directory());
+    // Each OpenFlow port has its own directories, so that several controllers can run at once.
+    RunDirectories directories =
+        RunDirectories.of(LocalCluster.defaultDirectory().resolveSibling("run"), port());
+    ReplicaSettings settings = settings(keep ? directories.kept() : directories.last());
     LoggingSetup.apply(settings.replica(), settings.logging(), true);
     RunningReplica.requireNoTakeover(settings);
+    if (Restart.ofThisProcess().count() == 0) {
+      prepare(directories);
+    }
     ReplicaServer.run(settings, this::onStarted);
     return ExitCode.OK;
   }
@@ -108,33 +117,18 @@ public final class RunCommand extends LocalCommand {
     return chosenPort.orElse(LocalReplica.OPENFLOW_PORT);
   }
 
-  /**
-   * Returns the data directory. Each OpenFlow port has its own directory, so that several
-   * controllers can run at once.
-   */
-  private Path directory() throws IOException {
-    Path runs = LocalCluster.defaultDirectory().resolveSibling("run");
-    Path runDirectory = runs.resolve(Integer.toString(port()));
-    if (Restart.ofThisProcess().count() > 0) {
-      return runDirectory;
-    } else if (!keep && Files.exists(runDirectory)) {
-      clear(runDirectory);
+  private void prepare(RunDirectories directories) throws IOException {
+    if (clean) {
+      directories.clean();
     }
-    return Files.createDirectories(runDirectory);
-  }
-
-  /** Deletes the state of the last run, unless a controller at another address still uses it. */
-  public static void clear(Path run) throws IOException {
-    Path lock = run.resolve("data").resolve("lock");
-    if (Files.exists(lock)) {
-      try (FileChannel file = FileChannel.open(lock, StandardOpenOption.WRITE)) {
-        if (file.tryLock() == null) {
-          throw CliException.failed(
-              "another 'vantage run' uses %s. Choose another port with --port", run);
-        }
-      }
+    if (keep) {
+      directories.keep();
+      return;
     }
-    MoreFiles.deleteRecursively(run, RecursiveDeleteOption.ALLOW_INSECURE);
+    directories.beginEmpty();
+    if (Files.exists(directories.kept())) {
+      out().println("starting empty. The kept rules and settings return with --keep");
+    }
   }
 
   private ReplicaSettings settings(Path directory) {
