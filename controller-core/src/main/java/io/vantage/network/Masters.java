@@ -1,6 +1,7 @@
 package io.vantage.network;
 
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
@@ -24,6 +25,11 @@ public record Masters(Cluster cluster, NetworkView view) {
   /** Returns the master, or empty during an election and for a switch without a partition. */
   public Optional<ReplicaId> of(DatapathId dpid) {
     return logOf(dpid).flatMap(log -> log.leadership().leader());
+  }
+
+  /** Returns the fence of a decision that this replica makes now, as the master of a switch. */
+  public Fence fenceOf(DatapathId dpid) {
+    return logOf(dpid).map(Fence::ofLeader).orElseGet(() -> Fence.ofNonLeader(PartitionId.SYSTEM));
   }
 
   /** Returns the master, unless that is this replica. */

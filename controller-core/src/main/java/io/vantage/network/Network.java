@@ -25,6 +25,7 @@ public interface Network {
    * <ul>
    *   <li>{@link CommandRejectedException} if the state machine rejects the command
    *   <li>{@link StaleVersionException} if the command's condition does not hold
+   *   <li>{@link OutdatedDecisionException} if a {@link Fence} of the command has been overtaken
    *   <li>{@link UnknownSwitchException} if the switch has no partition
    *   <li>{@link io.vantage.cluster.OverloadedException} or {@link
    *       java.util.concurrent.TimeoutException} if the cluster cannot commit it in time

@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A change of the network's state. The type of a command decides which partition it goes to:
@@ -40,6 +41,56 @@ public sealed interface NetworkCommand {
    */
   default FeatureLevel since() {
     return FeatureLevel.FIRST;
+  }
+
+  /** Returns this command as a {@link Decision}, or unchanged if there are no fences. */
+  default NetworkCommand fencedBy(List<Fence> fences) {
+    if (fences.isEmpty()) {
+      return this;
+    } else if (this instanceof Decision decision) {
+      return decision
+          .command()
+          .fencedBy(Stream.concat(decision.fences().stream(), fences.stream()).distinct().toList());
+    }
+    return switch (this) {
+      case ForSystem command -> new SystemDecision(fences, command);
+      case ForSwitch command -> new SwitchDecision(fences, command);
+      case ForPartition command -> new PartitionDecision(fences, command);
+      default -> throw new IllegalArgumentException("the ID of its move already guards " + this);
+    };
+  }
+
+  /**
+   * A command that counts only for the state on which it was decided. If its partition has seen a
+   * later epoch of one of its fences, the result is {@link
+   * io.vantage.network.store.CommandResult.Outdated}.
+   */
+  sealed interface Decision extends NetworkCommand {
+    List<Fence> fences();
+
+    NetworkCommand command();
+
+    @Override
+    default FeatureLevel since() {
+      return command().since();
+    }
+  }
+
+  record SystemDecision(List<Fence> fences, ForSystem command) implements Decision, ForSystem {}
+
+  record SwitchDecision(List<Fence> fences, ForSwitch command) implements Decision, ForSwitch {
+    @Override
+    public DatapathId dpid() {
+      return command.dpid();
+    }
+  }
+
+  record PartitionDecision(List<Fence> fences, ForPartition command)
+      implements Decision, ForPartition {
+    @Override
+    public PartitionId partition() {
+      return command.partition();
+    }
   }
 
   /** A command for the system partition. */
@@ -95,6 +146,9 @@ public sealed interface NetworkCommand {
 
   /** Removes all of an app's state from a partition. */
   record ForgetState(PartitionId partition, String app) implements ForPartition {}
+
+  /** A no-op in the log of a data partition, like {@link LogBarrier}. */
+  record PartitionBarrier(PartitionId partition) implements ForPartition {}
 
   /** Assigns a switch to a partition unless it already has one. */
   record AssignSwitch(DatapathId dpid, PartitionId partition) implements ForSystem {}

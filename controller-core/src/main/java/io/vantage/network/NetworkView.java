@@ -128,6 +128,13 @@ public interface NetworkView {
    */
   List<PartitionId> dataPartitions();
 
+  /**
+   * Returns the highest epoch that a partition has seen for the subject of a {@link Fence}, or 0.
+   *
+   * @hidden
+   */
+  long epoch(PartitionId partition, String subject);
+
   /** Registers a listener. Closing the returned handle ends the subscription. */
   Subscription subscribe(NetworkListener listener);
 

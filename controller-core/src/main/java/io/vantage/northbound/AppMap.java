@@ -67,6 +67,13 @@ public interface AppMap<V> {
    */
   CompletableFuture<Optional<V>> update(String key, UnaryOperator<Optional<V>> change);
 
+  /**
+   * Returns this map for a change that this replica decides now, because it {@linkplain
+   * AppContext#leadsCluster leads the cluster}. The change fails with an {@link
+   * io.vantage.network.OutdatedDecisionException} once another replica has taken over.
+   */
+  AppMap<V> asLeader();
+
   /** Removes an entry if it exists. */
   CompletableFuture<Void> remove(String key);
 

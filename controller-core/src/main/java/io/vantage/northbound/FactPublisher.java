@@ -65,7 +65,7 @@ public final class FactPublisher implements Recomputation {
     if (!context.leadsCluster()) {
       isOutdated.set(true); // If this replica takes over, it must check what it finds.
     } else if (!isCommitting && isOutdated.getAndSet(false) && desired.isPresent()) {
-      CompletableFuture<Boolean> commit = context.publish(desired.get().get().toList());
+      CompletableFuture<Boolean> commit = context.asLeader().publish(desired.get().get().toList());
       isCommitting = true;
       var _ =
           commit.whenComplete((hasChanged, error) -> {

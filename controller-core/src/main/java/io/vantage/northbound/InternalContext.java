@@ -111,6 +111,17 @@ public interface InternalContext extends AppContext {
   boolean isMasterOf(DatapathId dpid);
 
   /**
+   * Returns a context for the changes that this replica decides now, because it {@linkplain
+   * #leadsCluster leads the cluster}. They fail with an {@link
+   * io.vantage.network.OutdatedDecisionException} once another replica has taken over. So a replica
+   * that was paused cannot undo the work of its successor. Call this method for each decision.
+   */
+  InternalContext asLeader();
+
+  /** Is like {@link #asLeader}, for changes that this replica decides as the master of a switch. */
+  InternalContext asMasterOf(DatapathId dpid);
+
+  /**
    * Returns whether this replica has applied everything that was committed before its start. Until
    * then, the events that listeners receive describe earlier changes.
    */

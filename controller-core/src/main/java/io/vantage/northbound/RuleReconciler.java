@@ -473,11 +473,12 @@ public final class RuleReconciler implements Recomputation {
     }
     SwitchRules state = switches.computeIfAbsent(dpid, this::takeOver);
     if (!busy.contains(dpid)) {
+      InternalContext decider = isOnLeader ? context.asLeader() : context.asMasterOf(dpid);
       RuleChanges changes = state.update(context, sw, steps);
       if (!changes.isEmpty()) {
         await(
             dpid,
-            changes.apply(context),
+            changes.apply(decider),
             DesiredRules.union(List.of(changes.missing(), changes.stale())));
       }
     }

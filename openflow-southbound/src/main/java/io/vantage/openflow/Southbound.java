@@ -226,7 +226,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       SwitchChannel channel, SwitchDescription description, int tables, List<Port> ports) {
 
     SwitchInfo sw = new SwitchInfo(channel.dpid(), channel.version(), description, tables, true);
-    SwitchContext context = new SwitchContext(channel, network, clock, pacer);
+    SwitchContext context =
+        new SwitchContext(
+            channel, network, () -> mastership.masters().fenceOf(channel.dpid()), clock, pacer);
     SwitchSession session = new SwitchSession(services, context, sw, ports);
     rtt.watch(context);
     SwitchSession previous = sessions.put(channel.dpid(), session);

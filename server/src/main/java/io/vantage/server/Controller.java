@@ -14,6 +14,7 @@ import io.vantage.cluster.transport.Transport;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.model.layout.Stage;
+import io.vantage.network.Fences;
 import io.vantage.network.Network;
 import io.vantage.network.maintenance.Drain;
 import io.vantage.network.maintenance.Upgrade;
@@ -124,7 +125,8 @@ public final class Controller implements AutoCloseable {
   private final ScheduledExecutorService timers = Async.thread("southbound-timers");
   private final SwitchMoveCoordinator moves;
   private final Drain drain;
-  private final SwitchLoop upgradeTimer = new SwitchLoop(timers, "the upgrade");
+  private final Fences fences;
+  private final SwitchLoop clusterTimer = new SwitchLoop(timers, "the cluster");
 
   /**
    * Creates the parts of the replica, but does not start them.
@@ -181,6 +183,7 @@ public final class Controller implements AutoCloseable {
     southbound.reachability().listen(seer.agent::switchRtt, seer.agent::switchGone);
     this.moves = new SwitchMoveCoordinator(cluster, view, timers, System::nanoTime);
     this.drain = new Drain(cluster, uncounted, settings.seer().transferTimeout());
+    this.fences = new Fences(uncounted);
     this.externalNetwork = traffic.fromOutside(uncounted, cluster);
     this.apps =
         new AppControl(
@@ -228,7 +231,9 @@ public final class Controller implements AutoCloseable {
         BuiltInApps.running(settings.apps()).stream().map(BuiltInApps::create).toList());
     apps.start(joined);
     drain.start(timers, joined);
-    upgradeTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, externalNetwork.view())::check);
+    cluster.onLeadership(_ -> fences.raiseTerms(cluster));
+    clusterTimer.every(Fences.INTERVAL, () -> fences.raiseTerms(cluster));
+    clusterTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, externalNetwork.view())::check);
     return joined;
   }
 
@@ -295,7 +300,7 @@ public final class Controller implements AutoCloseable {
   public void close() {
     closeAndLogFailure("SEER", seer::close);
     closeAndLogFailure("switch moves", moves::close);
-    closeAndLogFailure("the upgrade", upgradeTimer::end);
+    closeAndLogFailure("the periodic checks", clusterTimer::end);
     closeAndLogFailure("the southbound", southbound::close);
     closeAndLogFailure("app control", apps::close);
     closeAndLogFailure("the apps", dispatcher::close);

@@ -110,7 +110,7 @@ final class HealthChecks {
     Set<String> gone = new HashSet<>(healthy.all().keySet());
     services.forEach(
         service -> service.backends().forEach(each -> gone.remove(serverKey(service, each))));
-    gone.forEach(healthy::remove);
+    gone.forEach(healthy.asLeader()::remove);
   }
 
   private void check(Service service, Backend backend, String server, int misses) {
@@ -137,7 +137,7 @@ final class HealthChecks {
       // searches for the host with ARP.
       if (unansweredProbes.merge(server, 1, Integer::sum) > misses) {
         LOG.warn("{} of {} is unhealthy: its host is gone", server, service.name());
-        healthy.remove(server);
+        healthy.asLeader().remove(server);
       }
     } else {
       unansweredProbes.remove(server);

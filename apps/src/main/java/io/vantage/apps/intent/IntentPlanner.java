@@ -397,8 +397,8 @@ final class IntentPlanner {
         if (!status.equals(statuses.get(key))) {
           CompletableFuture<Void> commit =
               status
-                  .map(current -> statuses.put(key, current))
-                  .orElseGet(() -> statuses.remove(key));
+                  .map(current -> statuses.asLeader().put(key, current))
+                  .orElseGet(() -> statuses.asLeader().remove(key));
           publishing.put(key, commit);
           var _ = commit.whenComplete((done, error) -> onProgress.run());
         }

@@ -235,7 +235,7 @@ public final class NamedHosts implements Input {
                     .hostsWith(IpPrefix.parse(key.substring(SOLE_OWNER.length())).address())
                     .isEmpty()
                 : !addressesInSettings.containsKey(key))
-        .forEach(storedMacs::remove);
+        .forEach(storedMacs.asLeader()::remove);
     searched.retainAll(new HashSet<>(addressesInSettings.values()));
     List<InetAddress> unseen =
         addressesInSettings.values().stream()

@@ -81,7 +81,7 @@ final class NeighbourCache {
             .filter(key -> claimants(InetAddresses.forString(key)).size() < 2)
             .collect(Collectors.toSet());
     if (context.leadsCluster()) {
-      uncontested.stream().filter(before::contains).forEach(winners::remove);
+      uncontested.stream().filter(before::contains).forEach(winners.asLeader()::remove);
     }
   }
 }

@@ -114,7 +114,7 @@ public final class NextHopMonitor {
       known.forEach((via, host) -> checkPath(via, host.location().dpid()));
       silent.all().keySet().stream()
           .filter(key -> !table.nextHops().contains(InetAddresses.forString(key)))
-          .forEach(silent::remove);
+          .forEach(silent.asLeader()::remove);
       Collections.rotate(unknown, MAX_SEARCHES * (int) (context.nanoTime() / INTERVAL.toNanos()));
       unknown.stream()
           .limit(MAX_SEARCHES)

@@ -25,6 +25,11 @@ final class SharedMap {
 
   /** What one replica has applied. */
   final class View implements AppMap<Lease> {
+    @Override
+    public AppMap<Lease> asLeader() {
+      return this;
+    }
+
     private final Map<String, Versioned<Lease>> applied = new TreeMap<>();
     private BiConsumer<String, Optional<Lease>> listener = (key, lease) -> {};
 

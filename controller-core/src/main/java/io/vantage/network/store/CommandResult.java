@@ -20,6 +20,9 @@ public sealed interface CommandResult {
    */
   record Stale(String reason) implements CommandResult {}
 
+  /** The command was decided on a state that has ended. Nothing was changed. */
+  record Outdated(String reason) implements CommandResult {}
+
   /** The command is not valid in the current state. Nothing was changed. */
   record Rejected(String reason) implements CommandResult {}
 }

@@ -270,6 +270,11 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
+  public long epoch(PartitionId partition, String subject) {
+    return stateMachine(partition).state().fences.epochOf(subject);
+  }
+
+  @Override
   public List<PartitionId> dataPartitions() {
     return partitionInfo.get().data;
   }

@@ -43,6 +43,7 @@ public final class NetworkTypes {
             new Type(64, Snapshots.End.class),
             new Type(72, CommandResult.CounterValue.class),
             new Type(74, CommandResult.Stale.class),
+            new Type(164, CommandResult.Outdated.class),
             new Type(80, Action.Output.class),
             new Type(81, Action.ToGroup.class),
             new Type(82, Action.SetField.class),

@@ -13,6 +13,7 @@ import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.CommandRejectedException;
+import io.vantage.network.Fence;
 import io.vantage.network.KnownLinks;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.ActivateSwitch;
@@ -34,6 +35,7 @@ import io.vantage.network.NetworkCommand.UndrainReplica;
 import io.vantage.network.NetworkCommand.UnfreezeSwitch;
 import io.vantage.network.NetworkCommand.UnstageSwitch;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.OutdatedDecisionException;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.store.MoveState.Frozen;
@@ -63,6 +65,7 @@ final class PartitionState {
 
   final SystemStore system;
   final MoveStore moves = new MoveStore();
+  final FenceStore fences = new FenceStore();
   final TopologyStore topology;
   final StateStore states;
   final DesiredStore<FlowKey, FlowRule, FlowEntry> flows;
@@ -136,6 +139,7 @@ final class PartitionState {
     register(
         38, RaiseGeneration.class, c -> topology.raiseGeneration(c.dpid(), c.observed(), term));
     register(47, IfRevision.class, this::applyIfRevisionMatches);
+    register(160, NetworkCommand.SwitchDecision.class, this::applyIfCurrent);
   }
 
   private void addFlowsOfApp(DatapathId dpid, List<FlowRule> rules, List<String> apps) {
@@ -167,6 +171,7 @@ final class PartitionState {
         19, UndrainReplica.class, c -> system.changeDrainState(old -> old.undrain(c.replica())));
     register(49, ForgetFormerLeader.class, c -> system.changeDrainState(old -> old.forget(c)));
     register(75, NetworkCommand.LogBarrier.class, c -> {});
+    register(161, NetworkCommand.SystemDecision.class, this::applyIfCurrent);
   }
 
   private void registerAppStateCommands() {
@@ -174,6 +179,8 @@ final class PartitionState {
     register(91, NetworkCommand.RemoveState.class, c -> states.remove(c.key(), c.expected()));
     register(92, NetworkCommand.AddToCounter.class, c -> states.add(c.key(), c.delta()));
     register(93, NetworkCommand.ForgetState.class, c -> states.forget(c.app()));
+    register(162, NetworkCommand.PartitionDecision.class, this::applyIfCurrent);
+    register(163, NetworkCommand.PartitionBarrier.class, c -> {});
   }
 
   /** Registers a command's handler, and the type ID under which the command is stored. */
@@ -200,16 +207,25 @@ final class PartitionState {
       dispatch(command);
     } catch (StaleVersionException e) {
       return new CommandResult.Stale(e.getMessage());
+    } catch (OutdatedDecisionException e) {
+      return new CommandResult.Outdated(e.getMessage());
     } catch (CommandRejectedException e) {
       return new CommandResult.Rejected(e.getMessage());
     }
-    return command instanceof NetworkCommand.AddToCounter counter
+    NetworkCommand applied =
+        command instanceof NetworkCommand.Decision decision ? decision.command() : command;
+    return applied instanceof NetworkCommand.AddToCounter counter
         ? new CommandResult.CounterValue(states.counterValue(counter.key()))
         : new CommandResult.Done();
   }
 
   private void dispatch(NetworkCommand command) {
     handlers.get(command.getClass()).accept(command);
+  }
+
+  private void applyIfCurrent(NetworkCommand.Decision decision) {
+    fences.admit(
+        decision.fences(), Fence.ofTerm(partition, term), () -> dispatch(decision.command()));
   }
 
   private void applyIfRevisionMatches(IfRevision conditional) {

@@ -13,6 +13,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.network.OutdatedDecisionException;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.UnknownSwitchException;
@@ -99,10 +100,11 @@ public final class ReplicatedNetwork implements Network {
   private CompletableFuture<Receipt> commit(NetworkCommand command, boolean mayLinger) {
     try {
       byte[] update = NetworkTypes.CODEC.encode(command);
-      if (update.length > MAX_BYTES) {
+      if (update.length > MAX_BYTES
+          && NetworkTypes.CODEC.encode(bare(command)).length > MAX_BYTES) {
         throw new IllegalArgumentException(
             "%s has %d bytes. At most %d fit into one command"
-                .formatted(command.getClass().getSimpleName(), update.length, MAX_BYTES));
+                .formatted(bare(command).getClass().getSimpleName(), update.length, MAX_BYTES));
       }
       CompletableFuture<Receipt> result = new CompletableFuture<>();
       gate.pass(() -> propose(command, update, mayLinger))
@@ -120,17 +122,22 @@ public final class ReplicatedNetwork implements Network {
     }
   }
 
+  /** Returns a command without its fences, for which a log entry has further room. */
+  private static NetworkCommand bare(NetworkCommand command) {
+    return command instanceof NetworkCommand.Decision decision ? decision.command() : command;
+  }
+
   private CompletableFuture<Committed> propose(
       NetworkCommand command, byte[] update, boolean mayLinger) {
-    switch (command) {
-      case NetworkCommand.ForSwitch forSwitch -> {
-        return queue(forSwitch.dpid()).submit(forSwitch, update, mayLinger);
-      }
+    if (command instanceof NetworkCommand.ForSwitch forSwitch) {
+      return queue(forSwitch.dpid()).submit(forSwitch, update, mayLinger);
+    }
+    switch (bare(command)) {
       case NetworkCommand.AssignSwitch assign ->
           requirePartition(assign.dpid(), assign.partition());
       case NetworkCommand.BeginMove move -> requirePartition(move.dpid(), move.to());
       case NetworkCommand.ForPartition forPartition -> {
-        if (command instanceof NetworkCommand.ForKey entry && view.isMisaddressed(entry)) {
+        if (forPartition instanceof NetworkCommand.ForKey entry && view.isMisaddressed(entry)) {
           throw new CommandRejectedException(
               "entry %s belongs to partition %s, not %s. Send the change again"
                   .formatted(entry.key().key(), view.partitionOf(entry.key()), entry.partition()));
@@ -175,6 +182,8 @@ public final class ReplicatedNetwork implements Network {
     Receipt receipt = new Receipt(committed.partition(), committed.index(), value);
     if (result instanceof CommandResult.Rejected rejected) {
       throw new CommandRejectedException(rejected.reason());
+    } else if (result instanceof CommandResult.Outdated outdated) {
+      throw new OutdatedDecisionException(outdated.reason());
     } else if (result instanceof CommandResult.Stale stale) {
       throw new StaleVersionException(stale.reason(), receipt);
     }

@@ -23,6 +23,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.DrainState;
+import io.vantage.network.Fence;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.StateEntry;
 import io.vantage.network.SwitchMove;
@@ -146,7 +147,8 @@ final class Snapshots {
             state.groups.capture(),
             state.meters.capture(),
             newestVersion > 0 ? List.of(new States(newestVersion)) : List.of(),
-            List.copyOf(state.states.all())));
+            List.copyOf(state.states.all()),
+            state.fences.all()));
   }
 
   private static <K extends Comparable<K>, V, T> Iterable<T> items(
@@ -243,6 +245,7 @@ final class Snapshots {
       register(71, MeterEntry.class, state.meters::restore);
       register(73, States.class, item -> state.states.restore(item.newest()));
       register(95, StateEntry.class, state.states::restore);
+      register(165, Fence.class, state.fences::raise);
     }
 
     private <T> void register(int id, Class<T> type, Consumer<T> loader) {

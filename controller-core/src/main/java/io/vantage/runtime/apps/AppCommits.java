@@ -10,8 +10,11 @@ import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.network.AppTables;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.FactStore;
+import io.vantage.network.Fence;
+import io.vantage.network.FencedNetwork;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.OutdatedDecisionException;
 import io.vantage.network.Receipt;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StateKey;
@@ -29,13 +32,28 @@ final class AppCommits {
   private static final int MAX_FACTS_PER_STEP = 256;
 
   private final AppRuntime app;
-  private final Network network;
-  private final WarningLimiter log =
-      new WarningLimiter(LoggerFactory.getLogger(AppCommits.class), 1, Duration.ofMinutes(1));
+
+  /** Adds the fences of the app's run, and those of {@link #fencedBy}. */
+  final Network network;
+
+  private final WarningLimiter log;
 
   AppCommits(AppRuntime app, Network network) {
+    this(
+        app,
+        new FencedNetwork(network, () -> List.of(Fence.ofApp(network.view(), app.name))),
+        new WarningLimiter(LoggerFactory.getLogger(AppCommits.class), 1, Duration.ofMinutes(1)));
+  }
+
+  private AppCommits(AppRuntime app, Network network, WarningLimiter log) {
     this.app = app;
     this.network = network;
+    this.log = log;
+  }
+
+  /** Returns an object whose changes count only while a further fence holds. */
+  AppCommits fencedBy(Fence fence) {
+    return new AppCommits(app, new FencedNetwork(network, () -> List.of(fence)), log);
   }
 
   CompletableFuture<Receipt> submit(NetworkCommand command) {
@@ -70,7 +88,7 @@ final class AppCommits {
   private <T> CompletableFuture<T> logFailure(CompletableFuture<T> commit) {
     return app.forApp(
         commit.whenComplete((done, error) -> {
-          if (error != null) {
+          if (error != null && !(Async.unwrap(error) instanceof OutdatedDecisionException)) {
             log.warn("could not commit a change of app {}", app.name, error);
           }
         }));

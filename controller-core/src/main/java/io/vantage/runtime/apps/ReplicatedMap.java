@@ -29,6 +29,11 @@ record ReplicatedMap<V>(
     implements AppMap<V> {
 
   @Override
+  public AppMap<V> asLeader() {
+    return context.asLeader().mapOf(entries.app(), entries.name(), write, read);
+  }
+
+  @Override
   public Optional<V> get(String key) {
     return entries.get(key).map(StateEntry::value).map(read);
   }

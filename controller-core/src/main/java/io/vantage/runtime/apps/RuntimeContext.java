@@ -27,6 +27,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Meter;
 import io.vantage.network.Confirmations;
+import io.vantage.network.Fence;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkListener;
@@ -78,13 +79,13 @@ import java.util.function.Predicate;
  * changes go to the cluster.
  */
 public final class RuntimeContext implements InternalContext, AutoCloseable {
-  final Registrations registrations = new Registrations();
+  final Registrations registrations;
   final AppCommits commits;
   final SwitchReports reports;
   final MapUpdates updates;
   final AppRuntime app;
   private final Cluster cluster;
-  private final Network network;
+
   private final Edges edges;
   private final MasteredSwitches switches;
   private final PacketRouter router;
@@ -119,7 +120,7 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
     this.loads = loads;
     this.app = app;
     this.cluster = cluster;
-    this.network = network;
+
     this.view = network.view();
     this.edges = edges;
     this.switches = switches;
@@ -128,9 +129,41 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
     this.hosts = hosts;
     this.probes = probes;
     this.settingsReader = settingsReader;
+    this.registrations = new Registrations();
     this.commits = new AppCommits(app, network);
     this.reports = new SwitchReports(app);
     this.updates = new MapUpdates(app.name, app.time);
+  }
+
+  /** Creates a context that differs from another only in the fence of its changes. */
+  private RuntimeContext(RuntimeContext other, Fence fence) {
+    this.confirmations = other.confirmations;
+    this.timer = other.timer;
+    this.loads = other.loads;
+    this.app = other.app;
+    this.cluster = other.cluster;
+    this.view = other.view;
+    this.edges = other.edges;
+    this.switches = other.switches;
+    this.router = other.router;
+    this.interceptors = other.interceptors;
+    this.hosts = other.hosts;
+    this.probes = other.probes;
+    this.settingsReader = other.settingsReader;
+    this.registrations = other.registrations;
+    this.commits = other.commits.fencedBy(fence);
+    this.reports = other.reports;
+    this.updates = other.updates;
+  }
+
+  @Override
+  public InternalContext asLeader() {
+    return new RuntimeContext(this, Fence.ofLeader(cluster.partition(PartitionId.SYSTEM)));
+  }
+
+  @Override
+  public InternalContext asMasterOf(DatapathId dpid) {
+    return new RuntimeContext(this, switches.masters.fenceOf(dpid));
   }
 
   @Override
@@ -246,7 +279,7 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   @Override
   public <C extends Record> void configure(C defaults, Consumer<C> onChange) {
     AppSettings<C> registered = new AppSettings<>(app, view, settingsReader, defaults, onChange);
-    settings = Optional.of(registered);
+    app.context.settings = Optional.of(registered);
     registrations.track(view.subscribe(registered));
     registered.apply();
   }
@@ -292,7 +325,8 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
 
   private boolean mayAct() {
     return hasCaughtUp()
-        && settings
+        && app.context
+            .settings
             .map(current -> current.readable && !current.isDeliveryPending.get())
             .orElse(true)
         && app.isEnabled();
@@ -465,7 +499,7 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   @Override
   public <V> AppMap<V> mapOf(
       String owner, String name, Function<V, String> write, Function<String, V> read) {
-    return new ReplicatedMap<>(this, new StateMap(network, owner, name), write, read);
+    return new ReplicatedMap<>(this, new StateMap(commits.network, owner, name), write, read);
   }
 
   @Override

@@ -153,7 +153,7 @@ public final class HostAging {
     } else if (before != null
         && !before.equals(port.mac())
         && switches.masters.remote(port.dpid()).isEmpty()) {
-      hosts.forEach(host -> network.submit(new RemoveHost(host)));
+      hosts.forEach(host -> submit(new RemoveHost(host)));
     }
   }
 
@@ -187,7 +187,7 @@ public final class HostAging {
             host -> before.getOrDefault(host, -1) + 1);
     secondsDisplaced.forEach((host, seconds) -> {
       if (seconds > SILENT_ROUNDS) {
-        network.submit(new RemoveHost(host));
+        submit(new RemoveHost(host));
       } else if (seconds > 0) {
         host.addresses().forEach(address -> probes.confirm(host, address));
       }
@@ -226,7 +226,7 @@ public final class HostAging {
       return 0;
     }
     if (edges.isInternalPort(host.location())) {
-      network.submit(new RemoveHost(host));
+      submit(new RemoveHost(host));
       return 0;
     }
     Key unprobed = Key.of(host);
@@ -253,7 +253,7 @@ public final class HostAging {
     if (gone.equals(host.addresses())) {
       removeIfIdle(host);
     } else if (!gone.isEmpty()) {
-      network.submit(new NetworkCommand.RemoveAddresses(host, gone));
+      submit(new NetworkCommand.RemoveAddresses(host, gone));
     }
   }
 
@@ -276,8 +276,13 @@ public final class HostAging {
                           .sum();
                   if (packets == 0
                       || Objects.equals(packetsSent.put(Key.of(host), packets), packets)) {
-                    network.submit(new RemoveHost(host));
+                    submit(new RemoveHost(host));
                   }
                 }));
+  }
+
+  /** A former master has heard nothing of the host since, so its verdict must not count. */
+  private void submit(NetworkCommand.ForSwitch removal) {
+    var _ = network.submit(removal.fencedBy(List.of(switches.masters.fenceOf(removal.dpid()))));
   }
 }

@@ -27,6 +27,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.Nat;
+import io.vantage.network.Fence;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.StateKey;
@@ -51,7 +52,7 @@ final class SampleCommands {
   private SampleCommands() {}
 
   static List<NetworkCommand> all() {
-    return Stream.of(settled(), moves(), states(), conditional(), declared())
+    return Stream.of(settled(), moves(), states(), conditional(), declared(), decisions())
         .flatMap(List::stream)
         .toList();
   }
@@ -92,6 +93,15 @@ final class SampleCommands {
                     .actions(new Action.Push(Field.REG0), new Action.Pop(Field.REG1))
                     .build()),
             List.of("app")));
+  }
+
+  private static List<NetworkCommand> decisions() {
+    List<Fence> fences =
+        List.of(new Fence("the run of app a", 7), Fence.ofTerm(PartitionId.SYSTEM, 2));
+    return List.of(
+        new NetworkCommand.LogBarrier().fencedBy(fences),
+        new NetworkCommand.DisconnectSwitch(SWITCH).fencedBy(fences),
+        new NetworkCommand.PartitionBarrier(PartitionId.data(1)).fencedBy(fences));
   }
 
   private static List<NetworkCommand> conditional() {

@@ -145,7 +145,7 @@ final class FlapDamping {
   private void write(NetworkCommand command) {
     if (++writesInRound <= MAX_WRITES_PER_ROUND) {
       context.whenDone(
-          context.network().submit(command),
+          context.submit(command),
           receipt -> {},
           error -> LOG.debug("{} failed: {}", command, error.toString()));
     }

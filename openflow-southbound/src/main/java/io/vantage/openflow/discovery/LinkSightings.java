@@ -259,7 +259,7 @@ final class LinkSightings {
       return false;
     }
     context.whenDone(
-        context.network().submit(command),
+        context.submit(command),
         receipt -> inFlight.remove(command),
         error -> {
           LOG.debug("{} failed: {}", command, error.toString());

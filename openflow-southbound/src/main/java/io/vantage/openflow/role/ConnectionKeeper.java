@@ -234,7 +234,7 @@ public final class ConnectionKeeper {
           "Switch {} is not connected to any replica{}",
           id,
           lost.isEmpty() ? "" : ". All replicas that it was connected to are down: " + lost);
-      submit(new NetworkCommand.DisconnectSwitch(id));
+      submit(id, new NetworkCommand.DisconnectSwitch(id));
     }
   }
 
@@ -314,13 +314,13 @@ public final class ConnectionKeeper {
           "Moving switch {} to partition {}, because it is directly connected to that leader",
           id,
           betterPartition.get());
-      submit(new NetworkCommand.BeginMove(id, betterPartition.get()));
+      submit(id, new NetworkCommand.BeginMove(id, betterPartition.get()));
     }
   }
 
-  private void submit(NetworkCommand command) {
+  private void submit(DatapathId id, NetworkCommand command) {
     timers.whenDone(
-        network.submit(command),
+        network.submit(command.fencedBy(List.of(mastership.masters().fenceOf(id)))),
         receipt -> {},
         error -> LOG.warn("{} failed: {}", command, error.toString()));
   }

@@ -2,11 +2,14 @@ package io.vantage.openflow.session;
 
 import com.google.common.hash.Hashing;
 import io.vantage.model.DatapathId;
+import io.vantage.network.Fence;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.Receipt;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -19,14 +22,26 @@ public final class SwitchContext extends SwitchLoop {
 
   private final SwitchChannel channel;
   private final Network network;
+  private final Supplier<Fence> mastership;
   private final Clock clock;
   private final Pacer pacer;
   private volatile boolean master;
 
-  public SwitchContext(SwitchChannel channel, Network network, Clock clock, Pacer pacer) {
+  /**
+   * Creates the context.
+   *
+   * @param mastership returns the fence of a decision that this replica makes as the master
+   */
+  public SwitchContext(
+      SwitchChannel channel,
+      Network network,
+      Supplier<Fence> mastership,
+      Clock clock,
+      Pacer pacer) {
     super(channel.eventLoop(), "switch " + channel.dpid());
     this.channel = channel;
     this.network = network;
+    this.mastership = mastership;
     this.clock = clock;
     this.pacer = pacer;
   }
@@ -77,8 +92,13 @@ public final class SwitchContext extends SwitchLoop {
     return master;
   }
 
-  /** Commits a command. The future completes when the local view shows its effect. */
+  /** Submits a command that counts only while this replica is the switch's master. */
+  public CompletableFuture<Receipt> submit(NetworkCommand command) {
+    return network.submit(command.fencedBy(List.of(mastership.get())));
+  }
+
+  /** Is like {@link #submit}, but the future completes when the local view shows the effect. */
   public CompletableFuture<Void> commit(NetworkCommand command) {
-    return network.submit(command).thenCompose(receipt -> network.await(receipt, APPLY_TIMEOUT));
+    return submit(command).thenCompose(receipt -> network.await(receipt, APPLY_TIMEOUT));
   }
 }

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
@@ -16,6 +17,7 @@ import io.vantage.model.Port;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.Fence;
 import io.vantage.network.Network;
 import io.vantage.network.TestNetwork;
 import io.vantage.openflow.discovery.LinkDiscovery;
@@ -91,7 +93,13 @@ class GatewaySwitchTest implements GatewaySwitch.Client {
                   .get(method.getName());
             });
     Network network = replica.network();
-    SwitchContext context = new SwitchContext(channel, network, time.clock(), new Pacer(() -> 1));
+    SwitchContext context =
+        new SwitchContext(
+            channel,
+            network,
+            () -> Fence.ofTerm(PartitionId.data(1), Long.MAX_VALUE),
+            time.clock(),
+            new Pacer(() -> 1));
     SwitchDiscovery discovery =
         new SwitchDiscovery(
             context,

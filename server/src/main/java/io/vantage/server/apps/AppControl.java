@@ -9,6 +9,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.network.CommandRejectedException;
+import io.vantage.network.Fence;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
@@ -17,6 +18,7 @@ import io.vantage.network.NetworkCommand.RemoveConfiguration;
 import io.vantage.network.NetworkCommand.ReplaceConfiguration;
 import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.NetworkView;
+import io.vantage.network.OutdatedDecisionException;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.StateKey;
@@ -50,6 +52,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -159,7 +162,9 @@ public final class AppControl implements AutoCloseable {
     network
         .submit(stop)
         .whenComplete((receipt, error) -> {
-          if (error != null && !(Throwables.getRootCause(error) instanceof StaleVersionException)) {
+          if (error != null
+              && !(Throwables.getRootCause(error) instanceof StaleVersionException)
+              && !(Throwables.getRootCause(error) instanceof OutdatedDecisionException)) {
             LOG.error("could not stop app {} on all replicas", name, error);
           }
         });
@@ -269,7 +274,8 @@ public final class AppControl implements AutoCloseable {
 
   /** Removes what a crashed app has left. */
   public CompletableFuture<Receipt> clearCrashed(String name) {
-    commitAll(AppReconciler.removalOfRules(network.view(), name));
+    commitAll(
+        Fence.ofApp(network.view(), name), AppReconciler.removalOfRules(network.view(), name));
     local.removeEphemeralRules(name);
     return remote.crashes.forget(name);
   }
@@ -377,7 +383,7 @@ public final class AppControl implements AutoCloseable {
       throw new BadAppException(name + " is the name of a built-in app. Give your app another one");
     }
     return jars.replicate(release.sha256(), release.size())
-        .thenCompose(done -> network.change(() -> installCommand(name, release)))
+        .thenCompose(done -> change(() -> installCommand(name, release)))
         .thenApply(receipt -> new Installed(name, release, receipt));
   }
 
@@ -396,8 +402,7 @@ public final class AppControl implements AutoCloseable {
                 new CommandRejectedException(
                     "app %s has no earlier version. A version that fails to start is never kept, so it needs no rollback"
                         .formatted(name)));
-    return network
-        .change(() -> installCommand(name, before))
+    return change(() -> installCommand(name, before))
         .thenApply(receipt -> new Installed(name, before, receipt));
   }
 
@@ -418,14 +423,29 @@ public final class AppControl implements AutoCloseable {
 
   /** Returns a command that fails if another replica has changed the state in the meantime. */
   private NetworkCommand replacement(String name, DesiredApp before, DesiredApp after) {
-    return storedState(name).isPresent()
-        ? new ReplaceConfiguration(DesiredApp.key(name), before.text(), Optional.of(after.text()))
-        : new SetConfiguration(DesiredApp.key(name), after.text());
+    NetworkCommand command =
+        storedState(name).isPresent()
+            ? new ReplaceConfiguration(
+                DesiredApp.key(name), before.text(), Optional.of(after.text()))
+            : new SetConfiguration(DesiredApp.key(name), after.text());
+    return before.run() && after.run()
+        ? command
+        : DesiredApp.withNewRun(network.view(), name, command);
+  }
+
+  /** Changes the state of an app. If this replica has missed a run, it catches up first. */
+  private CompletableFuture<Receipt> change(Supplier<NetworkCommand> command) {
+    return network
+        .change(command)
+        .exceptionallyCompose(error ->
+            Async.unwrap(error) instanceof OutdatedDecisionException
+                ? network.change(NetworkCommand.LogBarrier::new).thenCompose(_ -> change(command))
+                : CompletableFuture.failedFuture(error));
   }
 
   /** Starts or stops an app. Starting also restarts an app, without a back-off. */
   public CompletableFuture<Receipt> setRunning(String name, boolean run) {
-    return network.change(() -> runStateCommand(name, run, ""));
+    return change(() -> runStateCommand(name, run, ""));
   }
 
   /**
@@ -439,18 +459,25 @@ public final class AppControl implements AutoCloseable {
 
   private Receipt removeNow(String name) {
     setRunning(name, false).join();
+    NetworkView view = network.view();
+    Fence run = Fence.ofApp(view, name);
     Optional<String> stopped = storedState(name);
     awaitStopped(name, stopped);
-    NetworkView view = network.view();
-    commitAll(Lists.transform(view.dataPartitions(), each -> new ForgetState(each, name)));
+    commitAll(run, Lists.transform(view.dataPartitions(), each -> new ForgetState(each, name)));
     // After those commits, this replica's view shows everything that the app has changed.
-    commitAll(cleanUpCommands(name));
+    commitAll(run, cleanUpCommands(name));
     remote.crashes.forget(name).join();
     String key = DesiredApp.key(name);
-    return network
-        .change(
-            () -> new ReplaceConfiguration(key, requireUnchanged(name, stopped), Optional.empty()))
-        .join();
+    Receipt removed =
+        change(() ->
+                DesiredApp.withNewRun(
+                    view,
+                    name,
+                    new ReplaceConfiguration(
+                        key, requireUnchanged(name, stopped), Optional.empty())))
+            .join();
+    reconciler.fences.raise(Fence.ofApp(view, name)).join(); // A script may take the name next.
+    return removed;
   }
 
   private Optional<String> storedState(String name) {
@@ -471,8 +498,12 @@ public final class AppControl implements AutoCloseable {
     return now.get();
   }
 
-  private void commitAll(List<? extends NetworkCommand> commands) {
-    Async.allOf(commands.stream().map(command -> network.change(() -> command)).toList()).join();
+  private void commitAll(Fence fence, List<? extends NetworkCommand> commands) {
+    Async.allOf(
+            commands.stream()
+                .map(command -> network.change(() -> command.fencedBy(List.of(fence))))
+                .toList())
+        .join();
   }
 
   /** Waits until no replica runs the app, which could otherwise recreate what is being deleted. */

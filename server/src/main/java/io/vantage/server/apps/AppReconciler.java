@@ -7,6 +7,8 @@ import io.vantage.apps.intent.StoredIntent;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
 import io.vantage.network.FactStore;
+import io.vantage.network.Fence;
+import io.vantage.network.Fences;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
@@ -59,6 +61,7 @@ final class AppReconciler implements AutoCloseable {
   private final NetworkView view;
   private final Apps apps;
   final Set<String> configured;
+  final Fences fences;
   private final Jars jars;
   final AppLauncher launcher;
   private final ReplicaId replica;
@@ -93,8 +96,12 @@ final class AppReconciler implements AutoCloseable {
     private final AtomicInteger dueSeconds = new AtomicInteger();
     volatile boolean isRemoved;
 
+    /** The run of the app at the last check. */
+    private Fence checkedRun;
+
     Supervised(String name) {
       this.name = name;
+      this.checkedRun = Fence.ofApp(view, name);
       this.ownThread =
           BuiltInApps.names().contains(name)
               ? Optional.empty()
@@ -119,7 +126,17 @@ final class AppReconciler implements AutoCloseable {
 
     private void check() {
       isQueued.set(false);
+      Fence run = Fence.ofApp(view, name);
       Optional<DesiredApp> desired = desired(name);
+      CompletableFuture<?> fenced = fences.raise(run);
+      if (!run.equals(checkedRun)
+          && desired.filter(DesiredApp::run).isPresent()
+          && (!fenced.isDone() || fenced.isCompletedExceptionally())) {
+        // The new run would rely on rules that a late removal for the last run could still delete.
+        var _ = fenced.thenRun(() -> requestCheck(0));
+        return;
+      }
+      checkedRun = run;
       boolean wasRunning = supervisor.status.filter(last -> last.desired().run()).isPresent();
       supervisor.check(desired.orElse(DesiredApp.builtIn(false)), dueSeconds.getAndSet(0));
       if (ownThread.isPresent()) {
@@ -152,6 +169,7 @@ final class AppReconciler implements AutoCloseable {
     this.launcher = launcher;
     this.network = network;
     this.view = network.view();
+    this.fences = new Fences(network);
     this.apps = apps;
     this.configured = configured;
     this.jars = jars;
@@ -324,7 +342,7 @@ final class AppReconciler implements AutoCloseable {
     Sets.union(desired.keySet(), supervised.keySet())
         .immutableCopy()
         .forEach(name -> supervise(name).requestCheck(seconds));
-    desired.forEach((name, app) -> tryStep(name, () -> removeRulesIfStopped(name, app)));
+    desired.keySet().forEach(name -> tryStep(name, () -> removeRulesIfStopped(name)));
     tryStep(
         "jars",
         () -> jars.retain(neededJars(desired.values().stream(), supervised.values().stream())));
@@ -366,19 +384,26 @@ final class AppReconciler implements AutoCloseable {
    * Another replica may stop a moment later, so this is checked a few times. An app that the
    * cluster has stopped for misbehaving keeps its rules, like one that has crashed.
    */
-  private void removeRulesIfStopped(String name, DesiredApp desired) {
+  private void removeRulesIfStopped(String name) {
+    Fence run = Fence.ofApp(view, name);
+    desired(name).ifPresent(app -> removeRulesIfStopped(name, app, run));
+  }
+
+  private void removeRulesIfStopped(String name, DesiredApp desired, Fence run) {
     boolean isOrdinary = !desired.isBuiltIn() || BuiltInApps.create(name).isOrdinary();
     if (desired.run() || statusOf(name).filter(now -> now.state() != State.STOPPED).isPresent()) {
       cleanChecks.setCount(name, 0);
     } else if ((BuiltInApps.isForwarder(name) || isOrdinary)
         && desired.reason().isEmpty()
         && cleanChecks.count(name) < CLEAN_CHECKS) {
+      boolean showsAllRules = fences.raise(run).isDone();
       List<NetworkCommand> removals = removalOfRules(view, name);
-      removals.forEach(network::submit);
+      removals.forEach(removal -> network.submit(removal.fencedBy(List.of(run))));
       if (isOrdinary) {
         apps.removeEphemeralRules(name);
       }
-      cleanChecks.setCount(name, removals.isEmpty() ? cleanChecks.count(name) + 1 : 0);
+      cleanChecks.setCount(
+          name, showsAllRules && removals.isEmpty() ? cleanChecks.count(name) + 1 : 0);
     }
   }
 

@@ -208,8 +208,10 @@ public final class Difference {
     return List.of(
         each(switches.put(), (id, known) -> new AssignSwitch(id, known.partition())),
         each(switches.put(), (id, known) -> new DeclareSwitch(known.sw())),
-        each(configuration.removed(), (key, value) -> new RemoveConfiguration(key)),
-        configure(false),
+        each(
+            configuration.removed(),
+            (key, value) -> fenced(view, key, new RemoveConfiguration(key))),
+        configure(view, false),
         each(
             entries.removed(),
             (key, old) -> new RemoveState(view.partitionOf(key), key, ANY_VERSION)),
@@ -222,7 +224,7 @@ public final class Difference {
         NetworkCommands.removeFlows(flows.removed().keySet()),
         each(groups.removed(), (key, group) -> new RemoveGroup(key.dpid(), key.id())),
         each(meters.removed(), (key, meter) -> new RemoveMeter(key.dpid(), key.id())),
-        configure(true));
+        configure(view, true));
   }
 
   /**
@@ -230,11 +232,17 @@ public final class Difference {
    *
    * @param starts true for the commands that start apps, false for all others
    */
-  private List<NetworkCommand> configure(boolean starts) {
+  private List<NetworkCommand> configure(NetworkView view, boolean starts) {
     return each(
         Maps.filterEntries(
             configuration.put(), it -> starts == startsApp(it.getKey(), it.getValue())),
-        SetConfiguration::new);
+        (key, value) -> fenced(view, key, new SetConfiguration(key, value)));
+  }
+
+  private static NetworkCommand fenced(NetworkView view, String key, NetworkCommand change) {
+    return DesiredApp.appOf(key)
+        .map(app -> DesiredApp.withNewRun(view, app, change))
+        .orElse(change);
   }
 
   private static boolean startsApp(String key, String value) {

@@ -13,6 +13,8 @@ import io.vantage.concurrent.TimeSource;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.network.Fence;
+import io.vantage.network.Fences;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.SetConfiguration;
@@ -203,6 +205,36 @@ class AppControlTest {
     }
 
     assertThat(wanted().release().version()).isEqualTo("2.0");
+  }
+
+  @Test
+  void shouldKeepTheRulesOfAnAppThatIsStartedWhileTheirRemovalIsOnItsWay() {
+    DatapathId dpid = new DatapathId(1);
+    FlowRule rule = FlowRule.on(dpid).table(0).owner("mine").build();
+    network.submit(new NetworkCommand.AssignSwitch(dpid, PartitionId.data(1))).join();
+    network.submit(TestNetwork.connectCommand(dpid, 1)).join();
+    network.submit(new NetworkCommand.AddFlows(dpid, List.of(rule))).join();
+    network
+        .submit(
+            new SetConfiguration(
+                KEY, desired(false, 1, new Release("1", "0".repeat(64), 1)).text()))
+        .join();
+    CompletableFuture<Void> hasStarted = new CompletableFuture<>();
+    try (AppControl paused = control(Set.of())) {
+      somebodyElse.set(() -> {
+        paused.setRunning("mine", true).join();
+        new Fences(network).raise(Fence.ofApp(view, "mine")).join();
+        hasStarted.complete(null);
+      });
+
+      paused.start(caughtUp);
+
+      hasStarted.join();
+      await().atMost(TIMEOUT).until(() -> paused.local("mine").orElseThrow().attempt() > 1);
+      network.submit(new NetworkCommand.PartitionBarrier(PartitionId.data(1))).join();
+    }
+
+    assertThat(view.flow(rule.key()).orElseThrow().state()).isEqualTo(FlowState.PENDING_ADD);
   }
 
   @Test

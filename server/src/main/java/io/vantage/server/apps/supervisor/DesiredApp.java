@@ -1,5 +1,8 @@
 package io.vantage.server.apps.supervisor;
 
+import io.vantage.network.Fence;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkView;
 import io.vantage.runtime.apps.Apps;
 import java.util.List;
 import java.util.Optional;
@@ -99,6 +102,14 @@ public record DesiredApp(
   DesiredApp refused(String why) {
     return new DesiredApp(
         run, attempt, "", earlier.get(0), false, earlier.subList(1, earlier.size()), why);
+  }
+
+  /**
+   * Lets a command that starts, stops or removes an app end the app's current run. The partitions
+   * then refuse whatever a replica has decided for that run.
+   */
+  public static NetworkCommand withNewRun(NetworkView view, String app, NetworkCommand change) {
+    return change.fencedBy(List.of(Fence.ofApp(view, app).next(System.currentTimeMillis())));
   }
 
   /** Returns an unused request number, even if the app was removed in the meantime. */
