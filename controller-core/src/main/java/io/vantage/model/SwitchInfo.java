@@ -18,6 +18,8 @@ public record SwitchInfo(
     SwitchDescription description,
     int tables,
     boolean connected) {
+  private static final int MIN_TABLES = 17;
+
   /** The hardware descriptions of the switches that have the extensions of Open vSwitch. */
   private static final Set<String> HARDWARE_WITH_EXTENSIONS =
       Set.of("Open vSwitch", "Emulated switch");
@@ -27,11 +29,11 @@ public record SwitchInfo(
   }
 
   /**
-   * Returns whether the switch has a table for each {@link Stage}, and an egress table. Otherwise,
-   * it keeps all rules in table 0.
+   * Returns whether the switch has separate tables for the {@linkplain Stage stages} that forward.
+   * Otherwise, it keeps all rules in table 0.
    */
   public boolean hasAllTables() {
-    return version != OpenFlowVersion.OF_1_0 && tables > Stage.EXTERNAL.ordinal() + 1;
+    return version != OpenFlowVersion.OF_1_0 && tables >= MIN_TABLES;
   }
 
   /**
@@ -53,7 +55,7 @@ public record SwitchInfo(
    * @hidden
    */
   public int table(Stage stage) {
-    return hasAllTables() ? stage.ordinal() : 0;
+    return hasAllTables() ? stage.number() : 0;
   }
 
   /**

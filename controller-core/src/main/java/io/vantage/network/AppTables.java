@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
@@ -201,6 +202,10 @@ public final class AppTables {
     if (!AppStage.isOwn(table)) {
       refuseIf(
           AppStage.combines(table), rule, "names a table that Vantage needs to combine the apps");
+      refuseIf(
+          TableLayout.isKeptForPolicies(table),
+          rule,
+          "names a table that the policies need. Use the tables from 60 to 245");
       return resolveAllow(rule.toBuilder().table(table).build(), topology);
     }
     int next = rule.gotoTable().orElse(FlowRule.ALLOW);

@@ -26,9 +26,12 @@ import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.Composition;
 import io.vantage.network.Egress;
+import io.vantage.network.ReceiverChecks;
 import io.vantage.network.TestNetwork;
+import io.vantage.server.api.schema.Role;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;
@@ -139,6 +142,9 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
   void program(FlowRule rule, boolean present) {
     for (int port : List.of(PortNumbers.NORMAL, PortNumbers.LOCAL)) {
       if (rule.allActions().anyMatch(new Action.Output(port)::equals)) {
+        if (ReceiverChecks.isDelivery(rule)) {
+          return; // The firewall has such a rule for each port of Open vSwitch.
+        }
         throw new AssertionError("the test kit has no port '" + PortNumbers.text(port) + "'");
       }
     }

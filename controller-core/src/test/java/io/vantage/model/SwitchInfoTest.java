@@ -24,7 +24,7 @@ class SwitchInfoTest {
   void shouldHaveATableForEachStage() {
     SwitchInfo sw = switchInfo(OpenFlowVersion.OF_1_3, 17);
 
-    assertThat(Stage.values()).allMatch(stage -> sw.table(stage) == stage.ordinal());
+    assertThat(Stage.values()).allMatch(stage -> sw.table(stage) == stage.number());
     assertThat(sw.tableAfter(Stage.ACCESS)).isEqualTo(sw.table(Stage.LIMITS));
     assertThat(sw.tableAfter(Stage.SERVICES)).isEqualTo(sw.table(Stage.FORWARDING));
   }

@@ -52,10 +52,8 @@ record AccessRule(boolean allow, boolean onlyReplies, TrafficSelector traffic, l
     return (!onlyReplies || later.onlyReplies) && traffic.covers(later.traffic);
   }
 
-  /** Returns the hosts and prefixes to which this rule denies packets. */
-  Stream<Endpoint> deniedReceivers() {
-    return traffic.directions().stream()
-        .map(TrafficSelector::dst)
-        .filter(to -> !allow && !to.equals(Endpoint.ANY));
+  /** Returns the destination of each direction that this rule selects. */
+  Stream<Endpoint> receivers() {
+    return traffic.directions().stream().map(TrafficSelector::dst);
   }
 }

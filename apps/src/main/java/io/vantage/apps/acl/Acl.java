@@ -5,12 +5,13 @@ import static io.vantage.northbound.InvalidSettingException.checkSetting;
 import com.google.auto.service.AutoService;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.vantage.apps.facts.FilteredPort;
+import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.Policy;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
 import io.vantage.model.layout.Stage;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
@@ -18,7 +19,6 @@ import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.FactPublisher;
-import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.InternalContext;
@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Drops IP traffic on the switches according to an access control list (ACL). The first matching
@@ -35,8 +36,8 @@ import java.util.function.Predicate;
  * never reach the controller.
  *
  * <p>The rule {@code allow reply} lets the replies to allowed connections pass (ADR 56). A list
- * with such a rule is applied only where a packet enters the network. Later switches just remember
- * the connection, so the two directions may take different paths.
+ * with such a rule is applied only where a packet enters and leaves the network. The other switches
+ * just remember the connection, so the two directions may take different paths.
  *
  * <p>A switch that cannot enforce the denials forwards nothing.
  */
@@ -97,8 +98,9 @@ public final class Acl implements InternalApp {
             switches.equals(ALL)
                 ? "Nothing is forwarded there"
                 : "Nothing is forwarded there, unless all ports have links");
+        findings.checkBundles();
       }
-      findings.checkOtherRules(Stage.ACCESS);
+
       return findings.finish(NAME);
     }
   }
@@ -121,37 +123,50 @@ public final class Acl implements InternalApp {
   @Override
   public void start(InternalContext context) {
     Policy policy = new Policy(context, "the firewall");
-    AtomicReference<List<AccessRule>> current = new AtomicReference<>(List.of());
-    Facts<FilteredPort> filtered = new Facts<>(context, FilteredPort.class);
-    Predicate<Host> isOrWasDenied =
+    AtomicReference<List<Endpoint>> denied = new AtomicReference<>(List.of());
+    Predicate<Host> matters =
         host ->
-            filtered.all().contains(new FilteredPort(host.location()))
-                || current.get().stream()
-                    .flatMap(AccessRule::deniedReceivers)
-                    .anyMatch(to -> to.includes(host));
-    Input receivers =
-        Input.events(event ->
-            event instanceof NetworkEvent.HostChanged changed
-                && isOrWasDenied.test(changed.host()));
-    policy.reconciler.dependsOn(receivers);
-    FactPublisher facts = new FactPublisher(context, Input.WIRING, receivers);
-    context.intercept(new ReceiverGuard(context));
+            denied.get().stream().anyMatch(to -> to.includes(host))
+                || context.network().topology().failedLinksFrom(host.location().dpid()).stream()
+                    .anyMatch(link -> link.from().equals(host.location()));
+    // A further host at a denied one's port needs its own frames, and limits what lines allow
+    // there.
+    policy.reconciler.dependsOn(
+        Input.events((event, outdated) -> {
+          if (event instanceof NetworkEvent.HostChanged changed) {
+            List<Host> versions = List.of(changed.host(), changed.before());
+            versions.stream()
+                .filter(host ->
+                    Stream.concat(
+                            versions.stream(),
+                            context.network().topology().hostsAt(host.location()).stream())
+                        .anyMatch(matters))
+                .forEach(host -> outdated.request(host.location().dpid()));
+          } else if (event instanceof NetworkEvent.FlowChanged changed
+              && ReceiverRules.isOfForwarding(changed.entry().rule())) {
+            outdated.request(changed.entry().rule().dpid());
+          }
+        }));
+    FactPublisher facts = new FactPublisher(context);
+    context.intercept(new BlockedSwitches(context));
     context.configure(
         Settings.DEFAULT,
         settings -> {
           List<AccessRule> rules = Settings.parse(settings.rules);
-          current.set(rules);
+          denied.set(ReceiverRules.deniedReceivers(rules));
           policy.setLines(
               settings.rules,
               Lists.transform(rules, AccessRule::cookie),
               rules.stream().map(AccessRule::traffic));
-          facts.setDesired(() -> ReceiverRules.facts(rules, context.network().topology()));
+          facts.setDesired(() ->
+              Stream.of(new ClosedSwitch.Denials(Stage.ACCESS))
+                  .filter(any -> !rules.stream().allMatch(AccessRule::allow)));
           boolean everywhere = settings.switches.equals(ALL);
           // A switch also counts as an edge switch if its edge ports are down, because the rules
           // must be in place before a host sends its first packet.
           policy.reconciler.setDesired((sw, topology) ->
               everywhere || Policy.isAtEdge(context, sw, topology, port -> true)
-                  ? new AclRules(topology, sw, rules, policy).all()
+                  ? new AclRules(context.network(), topology, sw, rules, policy).all()
                   : DesiredRules.NOTHING);
         });
   }

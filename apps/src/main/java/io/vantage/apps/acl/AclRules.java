@@ -18,6 +18,8 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.NetworkView;
+import io.vantage.network.PolicyRegister.Flag;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import java.util.LinkedHashSet;
@@ -27,14 +29,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Computes the flow rules of an access list on one switch. Runs on the app's thread. */
-record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
+record AclRules(
+    NetworkView view, Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
   private static final int TRACK = TableLayout.TRACKING_PRIORITY;
 
   /** The priority of the rules for packets to which the list does not apply. */
   static final int EXEMPT = TRACK + 2;
 
   private static final Purpose TRACKING = Purpose.plumbing("connection tracking for 'allow reply'");
-  static final Purpose DISCOVERY =
+  private static final Purpose DISCOVERY =
       Purpose.plumbing("neighbour discovery, which the firewall always allows");
 
   DesiredRules all() {
@@ -62,7 +65,9 @@ record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy
       Neighbours.DISCOVERY.forEach(
           match -> all.add(pass(EXEMPT, match).purpose(DISCOVERY).build()));
     }
-    all.addAll(new ReceiverRules(topology, sw, rules, policy).all());
+    if (denies() && sw.hasAppTables()) {
+      all.addAll(new ReceiverRules(view, topology, sw, rules, policy).all());
+    }
     return DesiredRules.of(List.copyOf(all));
   }
 
@@ -88,6 +93,12 @@ record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy
   private Stream<FlowRule.Builder> trackingRules(Match ip) {
     return Streams.concat(
         fromLinks().map(link -> pass(EXEMPT, ip.and(link)).actions(Tracking.REMEMBER)),
+        // A rule may have changed the destination since the first switch. Fragments have no label
+        // here.
+        fromLinks()
+            .map(link ->
+                pass(EXEMPT + 1, ip.and(link, Field.IP_FRAG.parse("no")))
+                    .actions(Flag.UNCHECKED.set(true), Tracking.REMEMBER)),
         Stream.of(lookUp(TRACK, ip, Zone.ALLOWED), pass(1, ip).actions(Tracking.REMEMBER)),
         remember(EXEMPT, ip, List.of(Zone.ALLOWED)),
         policy.hosts.gatewayMac().stream().flatMap(gateway -> routedTrackingRules(ip, gateway)));

@@ -1,155 +1,284 @@
 package io.vantage.apps.acl;
 
-import io.vantage.apps.facts.FilteredPort;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import com.google.common.primitives.Ints;
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.RuleList;
+import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.apps.support.Neighbours;
+import io.vantage.apps.support.Tracking;
+import io.vantage.apps.support.Tracking.Zone;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.Port;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.packet.Frames;
+import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.NetworkView;
+import io.vantage.network.PolicyRegister;
+import io.vantage.network.PolicyRegister.Flag;
+import io.vantage.network.ReceiverChecks;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Stops flooded frames from reaching the hosts that the access list protects. Such a frame does not
- * name its receivers, so the list is applied once more at their ports, as if the frame were
- * addressed to the hosts there. Each {@link FilteredPort} leads the floods of the switches through
- * these rules, and {@link ReceiverGuard} applies them to packet-outs.
+ * Computes the rules that each packet passes before it leaves by an edge port, whoever has sent it
+ * there. {@link ReceiverChecks} leads the outputs to them.
+ *
+ * <ol>
+ *   <li>{@link Stage#RECHECK} applies the list again if the first table has not seen the packet in
+ *       this form, for example because a rule has changed its destination.
+ *   <li>{@link Stage#RECEIVERS} applies the list as if the packet were addressed to the hosts at
+ *       the port, unless it is. That covers floods, multicasts, and outputs to the wrong port.
+ * </ol>
  */
-record ReceiverRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
+record ReceiverRules(
+    NetworkView view, Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
   /** All multicast addresses, and the two broadcast addresses of IPv4. */
   private static final List<IpPrefix> MULTICAST_AND_BROADCAST =
       List.of(IpPrefix.parse("224.0.0.0/3"), IpPrefix.parse("0.0.0.0"), IpPrefix.parse("ff00::/8"));
 
-  static Stream<FilteredPort> facts(List<AccessRule> rules, Topology topology) {
-    return filtered(topology.ports().values(), denied(rules), topology).map(FilteredPort::new);
+  private static final int SHORTEST_SUBNET = 8;
+  private static final int ABOVE_LIST = AclRules.EXEMPT + 1;
+  private static final List<MatchField> FAMILIES = List.of(MatchField.IPV4, MatchField.IPV6);
+  private static final MatchField MULTICAST =
+      Field.ETH_DST.parse("01:00:00:00:00:00/01:00:00:00:00:00");
+  private static final Purpose PASSES = Purpose.plumbing("packets that may reach their receiver");
+
+  /**
+   * Returns the receivers for which it matters where a packet really goes. A denial for all
+   * receivers counts only if an earlier line allows some hosts, because it has otherwise been
+   * applied where the packet entered the network.
+   */
+  static List<Endpoint> deniedReceivers(List<AccessRule> rules) {
+    return rules.stream()
+        .flatMap(rule -> rule.receivers().filter(to -> isGuardedBy(rule, to, rules)))
+        .distinct()
+        .toList();
   }
 
-  private static List<Endpoint> denied(List<AccessRule> rules) {
-    return rules.stream().flatMap(AccessRule::deniedReceivers).distinct().toList();
+  private static boolean isGuardedBy(AccessRule rule, Endpoint to, List<AccessRule> rules) {
+    return !rule.allow()
+        && (!to.equals(Endpoint.ANY)
+            || rules.stream()
+                .takeWhile(earlier -> earlier != rule)
+                .filter(AccessRule::allow)
+                .flatMap(AccessRule::receivers)
+                .anyMatch(allowed -> !allowed.equals(Endpoint.ANY) && !isGroup(allowed)));
   }
 
-  private static Stream<ConnectPoint> filtered(
-      Collection<Port> ports, List<Endpoint> denied, Topology topology) {
-    return ports.stream()
-        .map(Port::connectPoint)
-        .filter(port -> !topology.hasLinkFrom(port))
-        .filter(port ->
-            topology.hostsAt(port).stream()
-                .anyMatch(host -> denied.stream().anyMatch(to -> to.includes(host))));
+  private static boolean isGroup(Endpoint to) {
+    return to.prefix()
+        .filter(prefix ->
+            MULTICAST_AND_BROADCAST.stream()
+                .anyMatch(groups ->
+                    prefix.length() >= groups.length() && groups.contains(prefix.address())))
+        .isPresent();
   }
 
-  /** Returns whether a rule of this app filters the floods to a port. */
-  static boolean isFilter(FlowRule rule) {
-    return rule.table() == Stage.RECEIVERS.ordinal() && rule.match().get(Field.IN_PORT).isPresent();
+  /** Returns whether a rule shows that the app "forwarding" serves its switch. */
+  static boolean isOfForwarding(FlowRule rule) {
+    return rule.table() == Stage.FLOOD.number()
+        && rule.owner().equals(Stage.FLOOD.owner())
+        && rule.match().equals(Match.ANY);
   }
 
   List<FlowRule> all() {
-    List<Endpoint> denied = denied(rules);
-    List<ConnectPoint> portsWithDeniedReceivers =
-        filtered(topology.portsOf(sw.id()), denied, topology).toList();
-    RuleList list = new RuleList(sw, Stage.RECEIVERS, policy);
-    for (AccessRule rule : rules) {
-      list.add(
-          rule.cookie(),
-          Purpose.internal("floods for " + policy.purposeOf(rule.cookie()).text()),
-          portsWithDeniedReceivers.stream().flatMap(port -> matches(rule, port)).toList(),
-          flow -> {
-            if (rule.allow()) {
-              flow.output(flow.build().match().get(Field.IN_PORT).orElseThrow().number());
-            }
-          });
+    List<FlowRule> all = new ArrayList<>(recheck());
+    List<Endpoint> denied = deniedReceivers(rules);
+    List<ConnectPoint> guarded = new ArrayList<>();
+    for (ConnectPoint port : Iterables.transform(topology.portsOf(sw.id()), Port::connectPoint)) {
+      boolean isEdge = isEdge(port);
+      all.add(ReceiverChecks.delivery(sw.id(), port.port(), isEdge));
+      if (isEdge
+          && hostsAt(port).anyMatch(host -> denied.stream().anyMatch(to -> to.includes(host)))) {
+        guarded.add(port);
+      }
     }
-    List<FlowRule> all = new ArrayList<>(list.rules());
-    for (ConnectPoint port : portsWithDeniedReceivers) {
-      hostsAt(port)
-          .map(Host::mac)
-          .distinct()
-          .forEach(mac ->
-              all.add(
-                  ruleAboveTheList(
-                          Stage.RECEIVERS,
-                          Match.of(Field.IN_PORT.is(port.port()), Field.ETH_DST.is(mac)))
-                      .purpose(Purpose.plumbing("flooded frames that name their receiver"))
-                      .output(port.port())
-                      .build()));
-      Neighbours.DISCOVERY.forEach(match ->
-          all.add(
-              ruleAboveTheList(Stage.RECEIVERS, match.and(Field.IN_PORT.is(port.port())))
-                  .output(port.port())
-                  .build()));
+    all.add(ReceiverChecks.delivery(sw.id(), PortNumbers.FLOOD, /* isEdge= */ false));
+    if (sw.description().hardware().equals("Open vSwitch")) { // Emulated switches lack this port.
+      all.add(ReceiverChecks.delivery(sw.id(), PortNumbers.NORMAL, /* isEdge= */ true));
     }
-    portsWithDeniedReceivers.stream()
-        .flatMap(this::hostsAt)
-        .filter(host -> denied.stream().anyMatch(to -> !to.isHost() && to.includes(host)))
-        .forEach(host ->
-            MULTICAST_AND_BROADCAST.forEach(groups -> all.add(dropInFramesTo(host, groups))));
+    all.add(pass(Stage.RECEIVERS, ReceiverChecks.PASS_PRIORITY, Match.ANY).build());
+    if (!guarded.isEmpty()) {
+      all.addAll(listAt(guarded));
+      exceptions(guarded, denied).forEach(rule -> all.add(rule.build()));
+    }
     return all;
   }
 
-  private Stream<Match> matches(AccessRule rule, ConnectPoint port) {
-    return rule.traffic().directions().stream()
-        .flatMap(direction ->
-            destinationAt(port, direction.dst(), rule)
-                .map(to -> direction.between(direction.src(), to))
-                .stream())
-        .flatMap(direction -> direction.matches(policy.hosts, /* strict= */ rule.allow()).stream())
-        .distinct()
-        .map(match -> match.and(Field.IN_PORT.is(port.port())));
+  /** A failed link is still a link, so that no rule must be written again just when it fails. */
+  private boolean isEdge(ConnectPoint port) {
+    return !topology.hasLinkFrom(port)
+        && (hostsAt(port).findAny().isPresent()
+            || topology.failedLinksFrom(sw.id()).stream()
+                .noneMatch(link -> link.from().equals(port)));
   }
 
-  /**
-   * Returns the destinations to which a rule applies at a port. A denial that names no receiver, or
-   * a group, has already been applied where the frame entered the network.
-   */
-  private Optional<Endpoint> destinationAt(ConnectPoint port, Endpoint to, AccessRule rule) {
-    if (rule.onlyReplies() || (!rule.allow() && to.equals(Endpoint.ANY))) {
-      return Optional.empty();
+  private List<FlowRule> recheck() {
+    RuleList list = new RuleList(sw, Stage.RECHECK, policy);
+    rules.forEach(rule -> add(list, Stage.RECHECK, rule, rule.matches(policy.hosts)));
+    List<FlowRule.Builder> others = new ArrayList<>();
+    others.add(pass(Stage.RECHECK, ReceiverChecks.PASS_PRIORITY, Match.ANY));
+    // The router and the balancer have had their packets checked with the final addresses.
+    Stream.concat(
+            Stream.of(
+                Match.of(PolicyRegister.has(Flag.UNCHECKED, false).field()),
+                Match.of(Frames.isOwn(Field.ETH_SRC))),
+            Neighbours.DISCOVERY.stream())
+        .forEach(match -> others.add(pass(Stage.RECHECK, ABOVE_LIST + 1, match)));
+    for (MatchField family :
+        rules.stream().anyMatch(AccessRule::onlyReplies) ? FAMILIES : List.<MatchField>of()) {
+      others.add(
+          rule(
+                  Stage.RECHECK,
+                  ABOVE_LIST,
+                  Match.of(family, PolicyRegister.has(Flag.LOOKED_UP, false).field()))
+              .actions(
+                  Flag.LOOKED_UP.set(true),
+                  new Tracking(sw.id()).lookUp(Zone.ALLOWED, sw.table(Stage.RECHECK))));
     }
-    if (rule.allow()
-        ? hostsAt(port).allMatch(to::includes)
-        : hostsAt(port).anyMatch(to::includes)) {
-      return Optional.of(to.anyAddressOfSameVersion());
+    return Stream.concat(list.rules().stream(), others.stream().map(FlowRule.Builder::build))
+        .toList();
+  }
+
+  private List<FlowRule> listAt(List<ConnectPoint> ports) {
+    RuleList list = new RuleList(sw, Stage.RECEIVERS, policy);
+    for (AccessRule rule : rules) {
+      add(
+          list,
+          Stage.RECEIVERS,
+          rule,
+          rule.traffic().directions().stream()
+              .filter(direction ->
+                  rule.allow() ? !rule.onlyReplies() : isGuardedBy(rule, direction.dst(), rules))
+              .flatMap(direction -> matchesAt(ports, direction, rule.allow()))
+              .distinct()
+              .toList());
     }
-    return to.prefix()
-        .filter(prefix ->
-            rule.allow()
-                && MULTICAST_AND_BROADCAST.stream()
-                    .anyMatch(groups -> groups.contains(prefix.address())))
-        .map(Endpoint::of);
+    return list.rules();
   }
 
-  /**
-   * Drops IP multicasts that are sent to a host's own MAC address. They are not flooded, so they
-   * would evade a rule that denies the host's prefix.
-   */
-  private FlowRule dropInFramesTo(Host host, IpPrefix groups) {
-    return ruleAboveTheList(
-            Stage.ACCESS,
-            Match.of(
-                Field.ETH_DST.is(host.mac()),
-                groups.isV4() ? MatchField.IPV4 : MatchField.IPV6,
-                Field.IP_DST.is(groups)))
-        .purpose(Purpose.internal("IP multicasts in frames to " + host.mac()))
-        .build();
+  private void add(RuleList list, Stage stage, AccessRule rule, List<Match> matches) {
+    list.add(
+        rule.cookie(),
+        rule.allow()
+            ? PASSES
+            : Purpose.internal(policy.purposeOf(rule.cookie()).text() + ", at the receiver's port"),
+        matches,
+        flow -> {
+          if (rule.allow()) {
+            flow.gotoTable(tableAfter(stage));
+          }
+        });
   }
 
-  private FlowRule.Builder ruleAboveTheList(Stage stage, Match match) {
-    return DesiredRules.rule(sw, stage, AclRules.EXEMPT + 1, match, AclRules.DISCOVERY);
+  /** Returns the packets that a line selects at some ports, whatever their destination is. */
+  private Stream<Match> matchesAt(
+      List<ConnectPoint> ports, TrafficSelector direction, boolean allows) {
+    Endpoint to = direction.dst();
+    // An address that no host has may be the broadcast address of a subnet.
+    boolean namesNoHost =
+        to.prefix()
+            .filter(one -> one.isHost() && topology.hostsWith(one.address()).isEmpty())
+            .isPresent();
+    if (allows && (to.equals(Endpoint.ANY) || isGroup(to) || namesNoHost)) {
+      return direction.matches(policy.hosts, /* strict= */ true).stream();
+    }
+    List<Match> toAnybody =
+        direction
+            .between(direction.src(), to.anyAddressOfSameVersion())
+            .matches(policy.hosts, /* strict= */ allows);
+    return ports.stream()
+        .filter(port ->
+            allows ? hostsAt(port).allMatch(to::includes) : hostsAt(port).anyMatch(to::includes))
+        .flatMap(port ->
+            toAnybody.stream()
+                .map(match -> match.and(PolicyRegister.leavesBy(port.port()).field())));
+  }
+
+  private Stream<FlowRule.Builder> exceptions(List<ConnectPoint> guarded, List<Endpoint> denied) {
+    Stream<FlowRule.Builder> toTheirReceiver =
+        guarded.stream()
+            .flatMap(this::hostsAt)
+            .map(host ->
+                pass(
+                    Stage.RECEIVERS,
+                    ABOVE_LIST + 1,
+                    Match.of(
+                        Field.ETH_DST.is(host.mac()),
+                        PolicyRegister.leavesBy(host.location().port())
+                            .and(Flag.BROADCAST, false)
+                            .field())));
+    // A host also accepts these in a frame to its own address, which would evade a denied prefix.
+    Stream<FlowRule.Builder> broadcasts =
+        denied.stream()
+            .filter(to -> !to.isHost())
+            .flatMap(to -> to.prefix().stream())
+            .flatMap(
+                prefix -> Stream.concat(MULTICAST_AND_BROADCAST.stream(), broadcastsAround(prefix)))
+            .distinct()
+            .map(to ->
+                rule(
+                        Stage.RECEIVERS,
+                        ABOVE_LIST + 2,
+                        Match.of(
+                            to.isV4() ? MatchField.IPV4 : MatchField.IPV6,
+                            Field.IP_DST.is(to),
+                            PolicyRegister.has(Flag.BROADCAST, false).field()))
+                    .actions(
+                        Flag.BROADCAST.set(true), new Action.Resubmit(sw.table(Stage.RECEIVERS))));
+    // The switch's own flooding cannot leave out a port, so the app "forwarding" does its work.
+    boolean hasForwarding =
+        DesiredRules.rulesOn(view, sw.id(), ReceiverRules::isOfForwarding).findAny().isPresent();
+    MatchField normal = PolicyRegister.leavesBy(PortNumbers.NORMAL).field();
+    Stream<FlowRule.Builder> floodsOfNormal =
+        FAMILIES.stream()
+            .map(family ->
+                hasForwarding
+                    ? rule(Stage.RECEIVERS, ABOVE_LIST, Match.of(family, normal))
+                        .actions(new Action.Resubmit(sw.table(Stage.SOURCES)))
+                    : rule(Stage.RECEIVERS, ABOVE_LIST, Match.of(family, MULTICAST, normal))
+                        .output(PortNumbers.FLOOD));
+    return Streams.concat(
+        toTheirReceiver,
+        broadcasts,
+        floodsOfNormal,
+        Neighbours.DISCOVERY.stream().map(match -> pass(Stage.RECEIVERS, ABOVE_LIST + 3, match)));
+  }
+
+  /** Returns the broadcast addresses of the IPv4 subnets that may contain a prefix. */
+  private static Stream<IpPrefix> broadcastsAround(IpPrefix prefix) {
+    return IntStream.range(SHORTEST_SUBNET, prefix.isV4() ? prefix.length() : 0)
+        .map(length -> Ints.fromByteArray(prefix.address().getAddress()) | -1 >>> length)
+        .mapToObj(address -> IpPrefix.of(IpPrefix.address(Ints.toByteArray(address))));
+  }
+
+  private int tableAfter(Stage stage) {
+    return stage == Stage.RECHECK ? sw.table(Stage.RECEIVERS) : TableLayout.EGRESS_TABLE;
+  }
+
+  private FlowRule.Builder pass(Stage stage, int priority, Match match) {
+    return rule(stage, priority, match).gotoTable(tableAfter(stage));
+  }
+
+  private FlowRule.Builder rule(Stage stage, int priority, Match match) {
+    return DesiredRules.rule(sw, stage, priority, match, PASSES);
   }
 
   private Stream<Host> hostsAt(ConnectPoint port) {

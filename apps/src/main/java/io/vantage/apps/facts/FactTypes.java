@@ -1,5 +1,6 @@
 package io.vantage.apps.facts;
 
+import io.vantage.network.ClosedSwitch;
 import java.util.List;
 
 /**
@@ -8,8 +9,8 @@ import java.util.List;
 public final class FactTypes {
   public static final List<Class<? extends Record>> ALL =
       List.of(
+          ClosedSwitch.Denials.class,
           Detour.class,
-          FilteredPort.class,
           Gateway.class,
           GuardInPlace.class,
           GuardedHost.class,

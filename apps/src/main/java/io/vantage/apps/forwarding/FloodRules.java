@@ -17,7 +17,6 @@ import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketKind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
@@ -28,7 +27,10 @@ import java.util.stream.Stream;
  * table for that rule repeats its outputs for each port.
  */
 final class FloodRules {
-  /** Open vSwitch drops a frame after 4,096 lookups, and each output to a segment takes up to 4. */
+  /**
+   * Open vSwitch drops a frame after 4,096 lookups, and each output through the policies takes up
+   * to 8.
+   */
   private static final int MAX_OUTPUTS = 500;
 
   private static final Action TO_CONTROLLER = new Action.Output(PortNumbers.CONTROLLER);
@@ -48,14 +50,12 @@ final class FloodRules {
   /**
    * Returns the rules of a switch.
    *
-   * @param guarded the ports whose frames must pass the table of {@link Stage#RECEIVERS}
-   * @param output returns the action for any other port
+   * @param output returns the action for a port
    * @param mayFloodByRule tests an edge port. If one fails, the controller floods for the switch
    */
   static List<FlowRule> of(
       SwitchInfo sw,
       List<FloodPort> ports,
-      Set<Integer> guarded,
       IntFunction<Action> output,
       IntPredicate mayFloodByRule) {
     if (ports.isEmpty()) {
@@ -69,19 +69,11 @@ final class FloodRules {
                     each.role() == PortRole.TREE || mayFloodByRule.test(each.port().port()));
     List<Action> outputs =
         isByRule
-            ? open.stream().map(each -> outputTo(each.port().port(), guarded, output)).toList()
+            ? open.stream().map(each -> output.apply(each.port().port())).toList()
             : List.of(TO_CONTROLLER);
     boolean hasMasks = sw.version() != OpenFlowVersion.OF_1_0;
     List<FlowRule> rules = new ArrayList<>();
-    for (int port : guarded) {
-      // Its priority puts it in place before the rule that leads here, and removes it afterwards.
-      rules.add(
-          exception(sw, Field.IN_PORT.is(port))
-              .table(sw.table(Stage.RECEIVERS))
-              .priority(ForwardingLayout.EXCEPTION + 1)
-              .output(port)
-              .build());
-    }
+
     if (hasMasks) {
       rules.add(notFlooded(sw, "frames that must stay on their link", LINK_LOCAL).build());
       rules.add(
@@ -170,12 +162,6 @@ final class FloodRules {
   private static FlowRule.Builder notFlooded(SwitchInfo sw, String purpose, MatchField... match) {
     return DesiredRules.rule(
         sw, Stage.FLOOD, ForwardingLayout.NOT_FLOODED, Match.of(match), Purpose.plumbing(purpose));
-  }
-
-  private static Action outputTo(int port, Set<Integer> guarded, IntFunction<Action> output) {
-    return guarded.contains(port)
-        ? new Action.Resubmit(port, Stage.RECEIVERS.ordinal())
-        : output.apply(port);
   }
 
   /** A switch without a table of sources shows its hosts by a copy of each ARP request. */

@@ -90,7 +90,6 @@ record ForwardingRules(
             FloodRules.of(
                 sw,
                 ports,
-                others.filteredPortsOf(sw, plan.topology),
                 outputsOf(sw),
                 port -> others.segments().all().isEmpty() || withEgress.contains(port)));
     rules.addAll(new SourceRules(sw).common(plan, others.virtualAddresses().all()));

@@ -1,29 +1,22 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.facts.FilteredPort;
 import io.vantage.apps.facts.GuardInPlace;
 import io.vantage.apps.facts.GuardedHost;
 import io.vantage.apps.facts.SegmentVlan;
 import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
-import io.vantage.model.Port;
-import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.Match;
 import io.vantage.network.topology.HostKey;
-import io.vantage.network.topology.Topology;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The facts of other apps that the rules of "forwarding" depend on. Thread-safe. */
 record OtherApps(
-    Facts<FilteredPort> filteredPorts,
     Facts<SegmentVlan> segments,
     Facts<VirtualAddress> virtualAddresses,
     Facts<GuardedHost> guardedHosts,
@@ -32,7 +25,6 @@ record OtherApps(
 
   OtherApps(InternalContext context) {
     this(
-        new Facts<>(context, FilteredPort.class),
         new Facts<>(context, SegmentVlan.class),
         new Facts<>(context, VirtualAddress.class),
         new Facts<>(context, GuardedHost.class),
@@ -42,22 +34,11 @@ record OtherApps(
   @Override
   public void watch(InternalContext context, Recomputation rules) {
     Stream.of(
-            filteredPorts.affecting((fact, outdated) -> outdated.request(fact.port().dpid())),
             segments,
             virtualAddresses,
             guardedHosts.affecting((fact, outdated) -> outdated.request(fact.host())),
             guardsInPlace.affecting((fact, outdated) -> outdated.request(fact.host())))
         .forEach(input -> input.watch(context, rules));
-  }
-
-  /** Returns the ports of a switch whose flooded frames must pass the firewall. */
-  Set<Integer> filteredPortsOf(SwitchInfo sw, Topology topology) {
-    return topology.portsOf(sw.id()).stream()
-        .filter(port ->
-            sw.hasOvsExtensions()
-                && filteredPorts.all().contains(new FilteredPort(port.connectPoint())))
-        .map(Port::number)
-        .collect(Collectors.toSet());
   }
 
   /** Returns the packets that another app must handle before a switch delivers them to a host. */

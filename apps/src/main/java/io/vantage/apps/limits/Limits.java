@@ -94,7 +94,7 @@ public final class Limits implements InternalApp {
             }
           });
       findings.checkSwitches("Nothing is limited there");
-      findings.checkOtherRules(Stage.LIMITS);
+
       return findings.finish(NAME);
     }
   }

@@ -6,7 +6,6 @@ import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.Policy;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.layout.Stage;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.CheckedSettings;
@@ -58,7 +57,7 @@ public final class Mirror implements InternalApp {
       findings.forEachLine(
           mirrors, MirrorSpec::parse, spec -> check(spec, remoteAnalysers, findings));
       findings.checkSwitches("Copies are neither made nor carried there");
-      findings.checkOtherRules(Stage.MIRRORS);
+
       return findings.finish(NAME);
     }
 

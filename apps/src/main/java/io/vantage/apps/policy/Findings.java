@@ -8,7 +8,6 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.layout.Stage;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.FactStore;
@@ -214,13 +213,14 @@ public final class Findings {
     return (ids.size() == 1 ? "switch " : "switches ") + names + more;
   }
 
-  /** Warns about flow rules that forward packets before they reach the table of this policy. */
-  public void checkOtherRules(Stage stage) {
-    warnOfSwitches(
-        sw -> new RuleConflicts(network).ownersThatBypass(sw, stage),
-        (owner, switches) ->
-            "rules of %s on %s forward packets before this setting is applied to them. Put them into table %d"
-                .formatted(owner, switches, Stage.FORWARDING.ordinal()));
+  /** Records an error for the rules of users whose outputs this policy could not check. */
+  public void checkBundles() {
+    topology.switches().keySet().stream()
+        .flatMap(dpid ->
+            DesiredRules.rulesOn(
+                network, dpid, rule -> RuleConflicts.bundlesEdgePorts(rule, topology)))
+        .limit(MAX_NAMED_SWITCHES)
+        .forEach(rule -> error(RuleConflicts.explainBundle(rule)));
   }
 
   /**

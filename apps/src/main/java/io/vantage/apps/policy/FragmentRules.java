@@ -34,8 +34,8 @@ import java.util.stream.Stream;
  * <p>On Open vSwitch, the fragments that a rule might match go to the controller. The controller
  * sends them back with a {@link FragmentLabel} in the metadata field, which other switches do not
  * allow. They then match a <em>fragment rule</em>: a copy of the rule that matches the label. On
- * other switches, and for the receivers of a broadcast, denying a TCP or UDP port drops all
- * fragments of its protocol.
+ * other switches, and at a receiver's port if the fragment has no label, denying a TCP or UDP port
+ * drops all fragments of its protocol.
  *
  * @param stage the part of the pipeline that the owner uses. It determines the priority of the
  *     rules that send fragments to the controller, so that the rules of two owners do not overwrite
@@ -122,8 +122,16 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
     Set<Match> dropped = new HashSet<>();
     Set<FlowRule> rules = new LinkedHashSet<>();
     for (FlowRule rule : originalRules) {
-      if (!sw.hasOvsExtensions() || stage == Stage.RECEIVERS) {
-        dropFragments(rule).filter(drop -> dropped.add(drop.match())).ifPresent(rules::add);
+      if (!sw.hasOvsExtensions()) {
+        dropFragments(rule, List.of())
+            .filter(drop -> dropped.add(drop.match()))
+            .ifPresent(rules::add);
+      } else if (stage.compareTo(Stage.RECHECK) >= 0) {
+        // On its way out, a fragment cannot visit the controller any more.
+        rules.addAll(needsFragmentRule(rule) ? rulesForLabelledFragments(rule) : List.of());
+        dropFragments(rule, List.of(FragmentLabel.NONE))
+            .filter(drop -> dropped.add(drop.match()))
+            .ifPresent(rules::add);
       } else if (needsFragmentRule(rule)) {
         rules.addAll(rulesForLabelledFragments(rule));
         fragmentMatchesFor(rule.match())
@@ -187,9 +195,13 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
    * Returns a rule that drops all fragments that the given drop rule might match, or empty if none
    * is needed.
    */
-  private Optional<FlowRule> dropFragments(FlowRule denial) {
+  private Optional<FlowRule> dropFragments(FlowRule denial, List<MatchField> further) {
     return denial.drops() && needsFragmentRule(denial)
-        ? Optional.of(fragmentRule(denial, fragmentMatchesFor(denial.match()).get(0)))
+        ? Optional.of(
+            fragmentRule(
+                denial,
+                Stream.concat(fragmentMatchesFor(denial.match()).get(0).stream(), further.stream())
+                    .toList()))
         : Optional.empty();
   }
 

@@ -6,10 +6,8 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
-import io.vantage.model.layout.TableLayout;
-import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.Facts;
@@ -66,25 +64,7 @@ public final class Policy {
 
   /** Returns the rule that stops a switch which cannot enforce the denials of a stage. */
   public static DesiredRules block(SwitchInfo sw, Stage stage, String app) {
-    Purpose reason =
-        Purpose.rejection(
-            "switch %s forwards nothing, since the app %s %s".formatted(sw.id(), app, REQUIREMENT));
-    return DesiredRules.of(
-        List.of(
-            DesiredRules.rule(
-                    sw,
-                    Stage.ACCESS,
-                    TableLayout.BLOCK_PRIORITY - stage.ordinal(),
-                    Match.ANY,
-                    reason)
-                .build()));
-  }
-
-  /** Returns whether a rule rejects all packets of its switch. */
-  public static boolean blocks(FlowRule rule) {
-    return rule.purpose().kind() == Purpose.Kind.REJECTION
-        && rule.table() == 0
-        && rule.match().equals(Match.ANY);
+    return DesiredRules.of(List.of(ClosedSwitch.rule(sw.id(), stage.number(), app, REQUIREMENT)));
   }
 
   /**

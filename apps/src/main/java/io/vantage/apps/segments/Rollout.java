@@ -1,10 +1,13 @@
 package io.vantage.apps.segments;
 
+import com.google.common.collect.Streams;
 import io.vantage.apps.facts.SegmentVlan;
 import io.vantage.apps.facts.VlanChange;
 import io.vantage.apps.segments.Membership.Trunk;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
+import io.vantage.model.layout.Stage;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.topology.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -157,6 +160,10 @@ record Rollout(Membership from, Membership via, Membership to) {
                         .filter(trunk -> trunk.vlan() == vlan)
                         .map(Trunk::port)
                         .collect(Collectors.toSet())));
-    return isDone ? vlans : Stream.concat(Stream.of(new VlanChange()), vlans);
+    Stream<Record> denials =
+        to.vlans().isEmpty() && isDone
+            ? Stream.empty()
+            : Stream.of(new ClosedSwitch.Denials(Stage.SEGMENTS));
+    return Streams.concat(isDone ? Stream.empty() : Stream.of(new VlanChange()), vlans, denials);
   }
 }

@@ -44,6 +44,7 @@ public final class Segments implements InternalApp {
       Findings findings = new Findings(network, "segments");
       findings.forEachLine(segments, Segment::parse, segment -> segment.check(findings));
       findings.checkSwitches("Nothing is forwarded there");
+      findings.checkBundles();
       return findings.finish(NAME);
     }
   }

@@ -44,12 +44,21 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
   }
 
   /**
-   * Traces the traffic. Returns the first trace with an unexpected outcome, or the first trace if
-   * all are as expected. Traffic that should be denied is also tested with link-local addresses.
-   * Traffic that should be allowed is not tested with them, because hosts with other addresses do
-   * not depend on their link-local ones.
+   * Traces the traffic, and returns a trace with an unexpected outcome if there is one. Traffic is
+   * allowed only if its reply arrives too, and denied only if not even the first packet does.
+   * Traffic that should be denied is also tested with link-local addresses. Traffic that should be
+   * allowed is not, because hosts with other addresses do not depend on their link-local ones.
    */
   public Trace test(PacketTracer tracer) {
-    return Trace.firstUnexpected(outcome, traffic.trace(tracer, outcome == Outcome.DENIED));
+    if (outcome == Outcome.DENIED) {
+      return Trace.firstUnexpected(outcome, traffic.trace(tracer, /* linkLocal= */ true));
+    }
+    Exchange exchange = Exchange.follow(traffic, tracer);
+    return exchange
+        .reply()
+        .filter(reply -> reply.outcome() != Outcome.ALLOWED)
+        .map(reply ->
+            reply.withReason("the request arrives, but its reply is lost: " + reply.reason()))
+        .orElse(exchange.packet());
   }
 }

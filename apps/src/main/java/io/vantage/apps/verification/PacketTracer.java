@@ -16,6 +16,7 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.network.Egress;
 import io.vantage.network.FactStore;
 import io.vantage.network.NetworkView;
+import io.vantage.network.UserTables;
 import io.vantage.network.topology.Topology;
 import io.vantage.path.Paths;
 import java.net.InetAddress;
@@ -33,7 +34,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -70,20 +70,6 @@ public final class PacketTracer {
     this.gateways = FactStore.read(view, Gateway.class).keySet();
     this.services = FactStore.read(view, ServiceAddress.class).keySet();
     this.segments = FactStore.read(view, SegmentVlan.class).keySet();
-  }
-
-  /**
-   * Returns a tracer for the desired rules, except those of the apps that forward, and those with a
-   * timeout, which come and go with the traffic.
-   */
-  public static PacketTracer ofPolicies(NetworkView view, Predicate<String> isForwarder) {
-    return new PacketTracer(
-        view,
-        view.topology(),
-        /* hasForwardingApp= */ true,
-        (dpid, egress) ->
-            desired(view, dpid, egress)
-                .filter(rule -> !rule.hasTimeout() && !isForwarder.test(rule.owner())));
   }
 
   /**
@@ -126,7 +112,7 @@ public final class PacketTracer {
   }
 
   private static Stream<FlowRule> desired(NetworkView view, DatapathId dpid, Egress egress) {
-    return view.flows(dpid).stream()
+    return UserTables.of(view, dpid).all(view).stream()
         .filter(entry -> entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD)
         .map(entry -> egress.apply(entry.rule()));
   }

@@ -15,6 +15,7 @@ import io.vantage.network.AppTables;
 import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
+import io.vantage.network.UserTables;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class RuleTables {
 
   final Egress egress;
   private final NetworkView view;
+  private final UserTables placement;
   private final Map<Integer, List<FlowRule>> tables;
   private final List<FlowEntry> refused;
   private final Map<Integer, String> appTables;
@@ -44,6 +46,7 @@ final class RuleTables {
    */
   RuleTables(NetworkView view, DatapathId dpid, Function<Egress, Stream<FlowRule>> rules) {
     this.view = view;
+    this.placement = UserTables.of(view, dpid);
     this.appTables = AppTables.all(view);
     this.egress = Egress.of(view, dpid);
     this.tables =
@@ -69,9 +72,14 @@ final class RuleTables {
    * that is not stored has no owner, unless it is in an app's table.
    */
   FlowRule originalRule(FlowRule rule) {
-    return view.flow(rule.key())
+    return placement
+        .at(view, rule.key())
+        .filter(desired -> hasSameInstructions(egress.apply(desired.rule()), rule))
+        .flatMap(desired ->
+            desired.revision() == UserTables.IMPLIED
+                ? Optional.of(desired)
+                : view.flow(UserTables.storedKey(rule.key())))
         .map(FlowEntry::rule)
-        .filter(desired -> hasSameInstructions(egress.apply(desired), rule))
         .orElseGet(() ->
             Composition.undo(rule).withoutOwner().toBuilder()
                 .owner(appTables.getOrDefault(rule.table(), ""))
@@ -93,7 +101,7 @@ final class RuleTables {
     List<FlowEntry> rejectedEarlier =
         refused.stream()
             .filter(entry ->
-                entry.rule().table() == matched.table()
+                entry.rule().table() == rule.table()
                     && entry.rule().priority() >= matched.priority()
                     && packet.meets(entry.rule().match()))
             .toList();

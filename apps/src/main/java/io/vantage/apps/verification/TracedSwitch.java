@@ -14,6 +14,7 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
@@ -29,6 +30,7 @@ import io.vantage.network.AppTables;
 import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.PortAlarm;
+import io.vantage.network.ReceiverChecks;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.PacketKind;
@@ -82,7 +84,7 @@ final class TracedSwitch implements Pipeline.Tables {
             .matching(table, packet)
             .limit(1)
             .map(tables::originalRule)
-            .anyMatch(RuleTables::isPlumbing)) {
+            .anyMatch(TracedSwitch::floods)) {
       // Of all flooded copies, only the one that a forwarding app would deliver matters.
       return Optional.of(FlowRule.on(id).table(0).output(PortNumbers.CONTROLLER).build());
     }
@@ -94,6 +96,8 @@ final class TracedSwitch implements Pipeline.Tables {
             .findFirst();
     if (AppStage.combines(table)) {
       return lookupBetweenApps(table, packet, matched);
+    } else if (matched.map(tables::originalRule).filter(TracedSwitch::onlyLeadsOn).isPresent()) {
+      return matched;
     } else if (matched.isEmpty()) {
       traversal.end(Outcome.DENIED, "no rule matches in table " + table + " of switch " + id);
       return Optional.of(FlowRule.on(id).table(0).output(PortNumbers.CONTROLLER).build())
@@ -129,6 +133,21 @@ final class TracedSwitch implements Pipeline.Tables {
                     : rule.actions()
                         .subList(Math.min(copies, rule.actions().size()), rule.actions().size()))
             .build());
+  }
+
+  /** The table of floods also leads into the detours, and users may have it while no app does. */
+  private static boolean floods(FlowRule rule) {
+    return rule.purpose().kind() != Purpose.Kind.REQUESTED
+        && rule.priority() < TableLayout.DETOUR_PRIORITY;
+  }
+
+  /** Returns whether a rule merely finishes what an earlier rule has decided. */
+  private static boolean onlyLeadsOn(FlowRule rule) {
+    return RuleTables.isPlumbing(rule)
+        && (rule.table() == TableLayout.END_OF_MOVED_TABLES
+            || ReceiverChecks.isDelivery(rule)
+            || rule.table() == Stage.RECHECK.number()
+            || rule.table() == Stage.RECEIVERS.number());
   }
 
   private void noteRequest(int table, PacketFields packet, Optional<FlowRule> matched) {
@@ -331,7 +350,7 @@ final class TracedSwitch implements Pipeline.Tables {
   private void forward(ConnectPoint to, byte[] frame) {
     sender = "forwarding";
     portTowards(to)
-        .map(port -> tables.egress.apply(List.of(new Action.Output(port))))
+        .map(port -> tables.egress.apply(List.of(new Action.Output(port)), frame, id, topology))
         .ifPresent(actions -> new Pipeline(this, in.port(), frame).apply(actions));
   }
 

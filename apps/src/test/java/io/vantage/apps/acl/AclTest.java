@@ -4,7 +4,6 @@ import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.cluster.PartitionId;
@@ -21,6 +20,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
@@ -57,9 +57,10 @@ class AclTest {
     fabric.configure(acl, new Acl.Settings(List.of(rules), switches));
   }
 
-  /** Without those that drop frames with two tags, or pass neighbour discovery. */
+  /** Those of the first table, except for frames with two tags and neighbour discovery. */
   private List<FlowRule> rules(long dpid) {
     return fabric.rules(dpid).stream()
+        .filter(rule -> rule.table() == 0)
         .filter(rule -> rule.priority() != 30_002 && !Neighbours.DISCOVERY.contains(rule.match()))
         .toList();
   }
@@ -213,7 +214,8 @@ class AclTest {
         .network()
         .view()
         .subscribe((partition, index, event) -> {
-          if (event instanceof NetworkEvent.FlowChanged changed) {
+          if (event instanceof NetworkEvent.FlowChanged changed
+              && changed.entry().rule().table() == 0) {
             FlowRule rule = changed.entry().rule();
             if (changed.entry().state() == FlowState.PENDING_REMOVE) {
               table.remove(rule.key());
@@ -293,7 +295,7 @@ class AclTest {
 
     configure("edge", "allow dst=10.0.0.2", "deny dst=10.0.0.0/24");
     awaitRules(1, 1);
-    assertThat(rules(1)).allMatch(rule -> rule.drops() && Policy.blocks(rule));
+    assertThat(rules(1)).allMatch(rule -> rule.drops() && ClosedSwitch.isClosedBy(rule));
 
     configure("edge", "allow dst=10.0.0.2");
     awaitRules(1, 0);
@@ -340,7 +342,7 @@ class AclTest {
     configure("edge", lines.toArray(String[]::new));
     fabric.advance(Duration.ofSeconds(10));
 
-    assertThat(touched).as("one rule moved and one added").hasSize(3);
+    assertThat(touched).as("one rule moved and one added, in each of two tables").hasSize(6);
   }
 
   @Test

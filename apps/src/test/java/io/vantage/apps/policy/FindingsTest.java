@@ -11,8 +11,8 @@ import io.vantage.apps.mirror.Mirror;
 import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.CheckedSettings;
 import java.util.List;
@@ -99,27 +99,16 @@ class FindingsTest {
   }
 
   @Test
-  void shouldWarnOfRulesThatForwardBeforeAPolicyApplies() {
-    FlowRule rule = FlowRule.on(at(1, 1).dpid()).table(0).output(2).owner("cli").build();
-    fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
-
-    assertThat(check("limits", "proto=udp kbps=1")).contains("rules of cli on switch 1 forward");
-    assertThat(check("acl", "deny")).as("its rules come first").isEqualTo("[]");
-  }
-
-  @Test
-  void shouldNotWarnOfARuleThatForwardsOnlyArpPastTheFirewall() {
+  void shouldRefuseADenialWhileABundleChoosesAmongHosts() {
     FlowRule rule =
         FlowRule.on(at(1, 1).dpid())
-            .table(0)
-            .priority(32_768)
-            .match(MatchField.ARP)
-            .output(2)
+            .actions(new Action.Bundle(0, List.of(1, 2)))
             .owner("cli")
             .build();
     fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
 
-    assertThat(check("acl", "deny")).isEqualTo("[]");
+    assertThat(check("acl", "deny")).contains("cannot be combined with denials", "refused");
+    assertThat(check("acl", "allow")).isEqualTo("[]");
   }
 
   @Test

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.learningswitch.LearningSwitch;
-import io.vantage.apps.policy.Policy;
 import io.vantage.apps.proxyarp.ProxyArp;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
@@ -26,6 +25,7 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
 import java.time.Duration;
@@ -438,7 +438,7 @@ class SegmentsTest {
     FakeHost other = fabric.addHost(2, at(1, 2));
     assertTogether(member, other);
     fabric.configure(segments, new Segments.Settings(List.of("sales ports=1/1")));
-    fabric.until("a blocked switch", () -> rulesOn(1).stream().anyMatch(Policy::blocks));
+    fabric.until("a blocked switch", () -> rulesOn(1).stream().anyMatch(ClosedSwitch::isClosedBy));
     fabric.until("nobody behind it", () -> fabric.known(member).isEmpty());
     fabric.rest();
 

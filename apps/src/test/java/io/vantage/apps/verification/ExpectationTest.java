@@ -84,7 +84,7 @@ class ExpectationTest {
         "h1 to 10.0.0.100 udp/53: denied    | ALLOWED | arrives at 0000000000000002/2",
         "h1 to 10.0.0.101 udp/53: denied    | UNKNOWN | no host or service is known",
         "h3 to 10.0.0.100 udp/53: denied    | DENIED  | the sender is in a segment",
-        "h5 to 10.0.0.100 udp/53: allowed   | DENIED  | back to its sender",
+        "h5 to 10.0.0.100 udp/53: allowed   | DENIED  | back to the port",
         "h1 to h4 tcp/23: denied            | ALLOWED | fe80::200:ff:fe00:1",
         "h1 to h4 tcp/24: allowed           | ALLOWED | arrives",
         "h9 to h1: denied                   | UNKNOWN | host 10.0.0.9 is not known"
@@ -93,8 +93,7 @@ class ExpectationTest {
     long before = fabric.applied();
 
     Trace result =
-        Expectation.parse(line)
-            .test(PacketTracer.ofPolicies(fabric.network().view(), Forwarding.NAME::equals));
+        Expectation.parse(line).test(PacketTracer.ofDesiredRules(fabric.network().view(), true));
 
     assertThat(result.reason()).contains(reason);
     assertThat(result.outcome()).isEqualTo(outcome);

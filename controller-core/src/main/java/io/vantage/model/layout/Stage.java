@@ -3,8 +3,8 @@ package io.vantage.model.layout;
 import java.util.Optional;
 
 /**
- * Declares the pipeline: each flow table with its name, its owner and its successor. The position
- * of a constant is the number of its table.
+ * Declares the pipeline: each flow table with its name, its owner and its successor. Up to {@link
+ * #CONNECTIONS}, the position of a constant is the number of its table.
  *
  * <p>Each policy has its own table, because a packet matches only one rule per table, so policies
  * that shared a table would hide each other. Switches with few tables merge all stages, so ask
@@ -57,15 +57,15 @@ public enum Stage {
   /** Remembers the connection of a packet that {@link #ACCESS} has allowed. */
   CONNECTIONS("acl"),
   /**
-   * Decides whether a frame from {@link #FLOOD} may leave by a port. For this lookup, the field
-   * {@code in_port} holds that output port.
+   * Applies the access list again to a packet that is about to leave by an edge port, if {@link
+   * #ACCESS} may not have seen it in this form. It comes after the tables of all who forward,
+   * because Open vSwitch counts each step back to an earlier table as a nested one.
    */
-  RECEIVERS("acl"),
+  RECHECK("acl"),
   /**
-   * The first of the tables that no built-in app uses. {@link AppStage} takes some of them, and the
-   * last table of the switch is the egress table of the segments.
+   * Keeps such a packet from the denied hosts at that port, even if it is not addressed to them.
    */
-  EXTERNAL("users");
+  RECEIVERS("acl");
 
   private final String owner;
 
@@ -78,6 +78,13 @@ public enum Stage {
     return owner;
   }
 
+  /** Returns the number of this table on a switch that has all tables. */
+  public int number() {
+    return compareTo(RECHECK) < 0
+        ? ordinal()
+        : TableLayout.RECHECK_TABLE + ordinal() - RECHECK.ordinal();
+  }
+
   /** Returns where a packet continues if it matches no rule, or empty if its way ends here. */
   public Optional<Stage> successor() {
     return compareTo(DESTINATIONS) < 0 ? Optional.of(values()[ordinal() + 1]) : Optional.empty();
@@ -85,6 +92,6 @@ public enum Stage {
 
   /** Returns whether users must keep their rules out of this table while its owner runs. */
   public boolean isReserved() {
-    return compareTo(FORWARDING) > 0 && this != EXTERNAL;
+    return compareTo(FORWARDING) > 0;
   }
 }

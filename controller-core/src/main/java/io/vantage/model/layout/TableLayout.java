@@ -63,7 +63,7 @@ public final class TableLayout {
   public static final int SECOND_PASS_OFFSET = SECOND_PASS_PRIORITY - POLICY_FLOOR_PRIORITY;
 
   /**
-   * The last of the priorities, one per stage, that stop a switch which cannot enforce a denial.
+   * The last of the priorities, one per stage, that stop a switch which does not enforce a denial.
    */
   public static final int BLOCK_PRIORITY = 39_987;
 
@@ -99,6 +99,25 @@ public final class TableLayout {
    * switch.
    */
   public static final int EGRESS_PRIORITY = 65_535;
+
+  // Tables that no Stage numbers by its position.
+
+  /** The first of five tables that hold the users' tables 0 to 4 while a policy needs these. */
+  public static final int MOVED_TABLES = 52;
+
+  /** The table in which a packet's way through the {@link #MOVED_TABLES} ends. */
+  public static final int END_OF_MOVED_TABLES = 57;
+
+  /** The table of {@link Stage#RECHECK}. */
+  public static final int RECHECK_TABLE = 58;
+
+  /** The last table of Open vSwitch, whose rules send checked frames out of their ports. */
+  public static final int EGRESS_TABLE = 253;
+
+  /** Returns whether a table is one that the policies need besides the first five. */
+  public static boolean isKeptForPolicies(int table) {
+    return (table >= MOVED_TABLES && table <= Stage.RECEIVERS.number()) || table == EGRESS_TABLE;
+  }
 
   // Metadata bits.
 

@@ -11,7 +11,6 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -110,8 +109,8 @@ public final class NetworkNames {
   private void addTables(Map<String, String> names) {
     if (!GatewayMode.isOn(view)
         && topology.switches().values().stream().allMatch(SwitchInfo::hasAllTables)) {
-      EnumSet.complementOf(EnumSet.of(Stage.EXTERNAL))
-          .forEach(stage -> names.put(Integer.toString(stage.ordinal()), nameOf(stage)));
+      Stream.of(Stage.values())
+          .forEach(stage -> names.put(Integer.toString(stage.number()), nameOf(stage)));
       AppTables.all(view)
           .forEach((table, app) ->
               names.put(table.toString(), names.containsValue(app) ? "app-" + app : app));

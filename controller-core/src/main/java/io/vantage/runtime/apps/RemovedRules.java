@@ -9,6 +9,7 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkView;
+import io.vantage.network.UserTables;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,8 +46,9 @@ public final class RemovedRules {
 
   public FlowRemoved complete(FlowRemoved reported) {
     FlowCounters flow = reported.flow();
+    FlowKey key = UserTables.storedKey(reported.key());
     Optional<FlowEntry> stored =
-        view.flow(reported.key())
+        view.flow(key)
             .filter(entry -> Cookies.replicated(entry.rule().cookie()) == reported.cookie());
     // After a deletion, a stored rule that is not being removed may be the reported one's
     // successor.
@@ -58,8 +60,7 @@ public final class RemovedRules {
             .filter(entry -> hasExpired || entry.state() == FlowState.PENDING_REMOVE)
             .map(FlowEntry::rule)
             .or(() ->
-                Optional.ofNullable(
-                    recent.getIfPresent(new Identity(reported.key(), reported.cookie()))))
+                Optional.ofNullable(recent.getIfPresent(new Identity(key, reported.cookie()))))
             .or(() -> stored.map(FlowEntry::rule))
             .orElseGet(() -> flow.rule().withCookie(Cookies.withoutTag(reported.cookie())));
     return new FlowRemoved(

@@ -16,6 +16,7 @@ import io.vantage.model.rule.MatchField;
 import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
+import io.vantage.network.ReceiverChecks;
 import io.vantage.northbound.Switch;
 import io.vantage.runtime.flooding.PortLists;
 import io.vantage.southbound.Cookies;
@@ -58,7 +59,7 @@ public final class SwitchHandle implements Switch {
 
   /**
    * Maximum number of actions in one message. Open vSwitch drops a frame after 4,096 table lookups,
-   * and each output through the egress table takes up to 4.
+   * and each output through the policies takes up to 8.
    */
   private static final int MAX_ACTIONS = 500;
 
@@ -148,7 +149,7 @@ public final class SwitchHandle implements Switch {
         Egress before = egress;
         egressChanged.set(false);
         egress = Egress.of(view, id());
-        if (!egress.ports().equals(before.ports()) || !followComposition(before)) {
+        if (!egress.ports().equals(before.ports()) || !rewriteEphemeral(before)) {
           removeEphemeral(0, 0);
         }
       }
@@ -157,8 +158,8 @@ public final class SwitchHandle implements Switch {
   }
 
   /** Returns false if some ephemeral rules still have their old form. */
-  private boolean followComposition(Egress before) {
-    return before.composition().equals(egress.composition())
+  private boolean rewriteEphemeral(Egress before) {
+    return before.equals(egress)
         || (isActive()
             && ephemeral
                 .rewrite(before, egress, view)
@@ -208,7 +209,9 @@ public final class SwitchHandle implements Switch {
   /** Sends a packet-out through {@code via}, which queues a message on the channel. */
   public boolean packetOut(
       int buffer, int inPort, byte[] frame, List<Action> actions, Predicate<SwitchMessage> via) {
-    Optional<List<Action>> checked = interceptors.onPacketOut(id(), frame, egress().apply(actions));
+    Optional<List<Action>> checked =
+        interceptors.onPacketOut(
+            id(), frame, egress().apply(actions, frame, id(), view.topology()));
     List<Action> allowed = checked.orElse(List.of());
     if (!isActive()) {
       return false;
@@ -255,8 +258,13 @@ public final class SwitchHandle implements Switch {
     for (List<Action> part : Lists.partition(actions, MAX_ACTIONS)) {
       List<Action> all = ImmutableList.<Action>builder().addAll(headerChanges).addAll(part).build();
       sent &= via.test(new PacketOut(PacketIn.NO_BUFFER, inPort, all, frame));
+      // A checked output sets its port and resubmits, and a message may end between the two.
+      headerChanges.removeIf(ReceiverChecks::setsPort);
       part.stream()
-          .filter(action -> !(action instanceof Action.Output || action instanceof Action.ToGroup))
+          .filter(action ->
+              !(action instanceof Action.Output
+                  || action instanceof Action.ToGroup
+                  || action instanceof Action.Resubmit))
           .forEach(headerChanges::add);
     }
     return sent;

@@ -2,6 +2,9 @@ package io.vantage.openflow.flow;
 
 import static java.util.stream.Collectors.toSet;
 
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.DesiredKey;
@@ -12,6 +15,8 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
+import io.vantage.network.ReceiverChecks;
+import io.vantage.network.UserTables;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
@@ -21,6 +26,7 @@ import io.vantage.southbound.SwitchMessage.FlowMod;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Tracks which rules, groups and meters must be sent to a switch, which are in flight, and which
@@ -43,6 +50,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Every confirmation gets a sequence number. The {@link FlowReconciler} notes the current number
  * when it requests flow statistics, and then ignores entries that were settled later.
+ *
+ * <p>Rules are known here by the keys that they have on the switch. See {@link UserTables}.
  */
 final class FlowLedger {
   /** The pseudo-revision of an entry that the switch does not have. */
@@ -69,6 +78,7 @@ final class FlowLedger {
   private final Set<DesiredKey> outdated = new HashSet<>();
 
   private Egress egress = Egress.NONE;
+  private UserTables tables;
   private long sequence;
 
   /**
@@ -118,13 +128,34 @@ final class FlowLedger {
     this.clock = clock;
     this.dpid = dpid;
     this.view = view;
+    this.tables = new UserTables(dpid, UserTables.Mode.UNCHANGED);
     this.hasUpcomingRules = hasUpcomingRules;
+  }
+
+  /** Returns the entry that the switch should have under a key. */
+  Optional<FlowEntry> desiredRule(FlowKey key) {
+    return tables.at(view, key);
+  }
+
+  List<FlowEntry> desiredRules() {
+    return tables.all(view);
+  }
+
+  /** Marks all that a change of the stored entry with this key affects as pending. */
+  void markChanged(DesiredKey stored) {
+    if (stored instanceof FlowKey rule) {
+      tables.keysOf(view, rule).forEach(this::markPending);
+    } else {
+      markPending(stored);
+    }
   }
 
   /** Marks a key as pending. If it is in flight, it is sent again after the answer. */
   void markPending(DesiredKey key) {
     if (key instanceof FlowKey rule) {
-      pendingRules.add(rule, view.flow(rule).map(entry -> entry.rule().owner()).orElse(""));
+      pendingRules.add(
+          rule,
+          view.flow(UserTables.storedKey(rule)).map(entry -> entry.rule().owner()).orElse(""));
     } else {
       pendingResourceKeys.add((Resource.Key) key);
     }
@@ -146,8 +177,42 @@ final class FlowLedger {
     return Resource.on(dpid, view, egress);
   }
 
-  boolean hasEgress() {
-    return !egress.equals(Egress.NONE);
+  /** Returns whether some rules may have another form or place on the switch than in the store. */
+  boolean adaptsRules() {
+    return !egress.equals(Egress.NONE) || tables.mode() != UserTables.Mode.UNCHANGED;
+  }
+
+  /**
+   * Moves the rules of users if the first policy or the first such rule has come, or the last one
+   * has gone. In this order, a packet meets each rule in its old place or in its new one.
+   *
+   * @param changed the stored keys that have changed
+   */
+  void updateTables(List<DesiredKey> changed) {
+    UserTables old = tables;
+    if (changed.stream()
+        .anyMatch(key -> key instanceof FlowKey rule && old.mayChangeWith(view, rule))) {
+      tables = UserTables.of(view, dpid);
+    }
+    if (tables.equals(old)) {
+      return;
+    }
+    MapDifference<FlowKey, FlowEntry> moves = Maps.difference(byKey(old), byKey(tables));
+    Set<FlowKey> added = moves.entriesOnlyOnRight().keySet();
+    Set<FlowKey> differing = moves.entriesDiffering().keySet();
+    Set<FlowKey> removed = moves.entriesOnlyOnLeft().keySet();
+    boolean movesAway = tables.mode() == UserTables.Mode.MOVED;
+    Comparator<FlowKey> asPacketsGo =
+        Comparator.comparingInt(FlowKey::table).thenComparingInt(key -> -key.priority());
+    Stream.concat(
+            (movesAway ? added : Sets.union(added, differing)).stream().sorted(asPacketsGo),
+            (movesAway ? Sets.union(differing, removed) : removed)
+                .stream().sorted(asPacketsGo.reversed()))
+        .forEach(this::rewrite);
+  }
+
+  private Map<FlowKey, FlowEntry> byKey(UserTables placement) {
+    return Maps.uniqueIndex(placement.all(view), entry -> entry.rule().key());
   }
 
   /**
@@ -160,7 +225,19 @@ final class FlowLedger {
     if (egress.equals(before)) {
       return;
     }
-    view.flows(dpid).stream()
+    if (egress.receivers().isOn()) {
+      // The tables that check the outputs must be complete before a rule leads there.
+      view
+          .flows(
+              dpid,
+              entry ->
+                  entry.state() == FlowState.PENDING_ADD
+                      && ReceiverChecks.uses(entry.rule().table()))
+          .stream()
+          .sorted(Comparator.comparingLong(FlowEntry::revision))
+          .forEach(entry -> markPending(entry.rule().key()));
+    }
+    desiredRules().stream()
         .map(FlowEntry::rule)
         .filter(rule -> !egress.apply(rule).equals(before.apply(rule)))
         .forEach(rule -> rewrite(rule.key()));
@@ -279,7 +356,7 @@ final class FlowLedger {
 
   /** Returns the change that brings the switch to the desired state. */
   private Optional<Change> change(FlowKey key) {
-    Optional<FlowEntry> desired = view.flow(key);
+    Optional<FlowEntry> desired = desiredRule(key);
     if (desired.isEmpty()) {
       return isSettled(key, DELETED) ? Optional.empty() : Optional.of(deletion(key, desired));
     }
@@ -423,5 +500,6 @@ final class FlowLedger {
     settled.clear();
     outdated.clear();
     egress = Egress.of(view, dpid);
+    tables = UserTables.of(view, dpid);
   }
 }

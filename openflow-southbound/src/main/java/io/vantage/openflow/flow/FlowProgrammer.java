@@ -122,7 +122,7 @@ public final class FlowProgrammer {
     boolean rewritesAllRules = Egress.isShrinking(view, dpid);
     view.flows(dpid, entry -> entry.state() != FlowState.ADDED || rewritesAllRules).stream()
         .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
-        .forEach(entry -> ledger.markPending(entry.rule().key()));
+        .forEach(entry -> ledger.markChanged(entry.rule().key()));
     if (rewritesAllRules) {
       ledger.keepOrder();
     }
@@ -184,13 +184,14 @@ public final class FlowProgrammer {
   private void processChanges() {
     wakeScheduled.set(false);
     List<DesiredKey> keys = Stream.generate(changed::poll).takeWhile(Objects::nonNull).toList();
+    ledger.updateTables(keys);
     if (egressChanged.getAndSet(false)) {
       // This comes first, so that the confirmation of a later change implies that the egress change
       // is installed too.
       ledger.updateEgress();
     }
     keys.forEach(repairBackoff::forget);
-    keys.forEach(ledger::markPending);
+    keys.forEach(ledger::markChanged);
     sendPending();
   }
 
@@ -387,7 +388,7 @@ public final class FlowProgrammer {
             : Report.failed(key, revision, cause(error.get()), error.get().explanation());
     // An earlier answer may have been committed since the rule was sent.
     Optional<? extends DesiredEntry> current =
-        key instanceof FlowKey rule ? view.flow(rule) : change.entry();
+        key instanceof FlowKey rule ? ledger.desiredRule(rule) : change.entry();
     boolean isKnown =
         current
             .filter(stored ->
@@ -403,7 +404,7 @@ public final class FlowProgrammer {
    * includes rules whose refusal is not committed yet.
    */
   private void retryRefused() {
-    for (FlowEntry entry : view.flows(dpid)) {
+    for (FlowEntry entry : ledger.desiredRules()) {
       FlowKey key = entry.rule().key();
       if (usesGroupOrMeter(ledger.asSentToSwitch(entry.rule()))
           && (entry.state() != FlowState.ADDED || outbox.contains(key))) {

@@ -87,7 +87,7 @@ public final class FlowReconciler {
     this.programmer = programmer;
     this.ledger = programmer.ledger;
     this.repairBackoff = programmer.repairBackoff;
-    this.comparison = new TableComparison(dpid, view, programmer);
+    this.comparison = new TableComparison(view, programmer);
     context.paced(INTERVAL, this::onInterval);
   }
 
@@ -143,7 +143,7 @@ public final class FlowReconciler {
     programmer.start();
     // The previous master may have been rewriting rules after a change of the switch's Egress. The
     // replicated state does not show whether it finished.
-    if (secondsWithMaster < COMPARED_SECONDS || ledger.hasEgress()) {
+    if (secondsWithMaster < COMPARED_SECONDS || ledger.adaptsRules()) {
       reconcile();
     }
   }
@@ -180,7 +180,7 @@ public final class FlowReconciler {
       return;
     }
     FlowKey key = removed.key();
-    Optional<FlowEntry> entry = view.flow(key);
+    Optional<FlowEntry> entry = ledger.desiredRule(key);
     boolean isUnchanged = ledger.isUnchangedSince(key, ledger.sequence());
     if (entry.isEmpty() || !isUnchanged || !isCurrentRule(removed, entry.get(), key)) {
       return;

@@ -9,6 +9,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.UnknownSwitchException;
+import io.vantage.network.UserTables;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
@@ -56,14 +57,21 @@ final class ReportOutbox {
     this.context = context;
   }
 
-  /** Adds a report. Call {@link #flush} to send it. */
+  /** Adds a report, unless its rule is not stored. Call {@link #flush} to send it. */
   void put(Report<DesiredKey> report) {
-    waiting.put(report.key(), report);
+    if (report.revision() != UserTables.IMPLIED) {
+      DesiredKey key = storedKey(report.key());
+      waiting.put(key, withKey(report, key));
+    }
+  }
+
+  private static DesiredKey storedKey(DesiredKey onSwitch) {
+    return onSwitch instanceof FlowKey rule ? UserTables.storedKey(rule) : onSwitch;
   }
 
   /** Returns whether a report for this key has not been committed yet. */
   boolean contains(DesiredKey key) {
-    return waiting.containsKey(key);
+    return waiting.containsKey(storedKey(key));
   }
 
   /**

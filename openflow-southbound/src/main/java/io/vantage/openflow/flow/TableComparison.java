@@ -1,7 +1,6 @@
 package io.vantage.openflow.flow;
 
 import com.google.common.collect.Iterables;
-import io.vantage.model.DatapathId;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.FailureCause;
 import io.vantage.model.rule.FlowEntry;
@@ -9,6 +8,7 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkView;
+import io.vantage.network.UserTables;
 import io.vantage.southbound.Cookies;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,15 +26,14 @@ final class TableComparison {
       "it is confirmed, but missing from the switch's statistics";
 
   final Leftovers leftovers;
-  private final DatapathId dpid;
+
   private final NetworkView view;
   private final FlowProgrammer programmer;
   private final FlowLedger ledger;
   private final RepairBackoff repairBackoff;
   private long sequenceAtLastComparison;
 
-  TableComparison(DatapathId dpid, NetworkView view, FlowProgrammer programmer) {
-    this.dpid = dpid;
+  TableComparison(NetworkView view, FlowProgrammer programmer) {
     this.view = view;
     this.programmer = programmer;
     this.ledger = programmer.ledger;
@@ -106,7 +105,7 @@ final class TableComparison {
     List<FlowEntry> missing = new ArrayList<>();
     List<FlowKey> wrong = new ArrayList<>();
     List<FlowKey> unwanted = new ArrayList<>();
-    for (FlowEntry entry : view.flows(dpid)) {
+    for (FlowEntry entry : ledger.desiredRules()) {
       FlowKey key = entry.rule().key();
       FlowRule installed = onSwitch.remove(key);
       if (ledger.isUnchangedSince(key, since)) {
@@ -123,7 +122,8 @@ final class TableComparison {
     }
     onSwitch.forEach((key, rule) -> {
       if (Cookies.isReplicated(rule.cookie()) && ledger.isUnchangedSince(key, since)) {
-        unwanted.add(key);
+        // A stored rule in the wrong table is no leftover, because it may skip a policy.
+        (view.flow(UserTables.storedKey(key)).isPresent() ? wrong : unwanted).add(key);
       }
     });
     // An unwanted rule may be a missing rule that the switch has stored in a different form.

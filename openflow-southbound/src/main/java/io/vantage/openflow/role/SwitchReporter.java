@@ -7,6 +7,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.RemoveLink;
 import io.vantage.network.NetworkCommand.UpdatePorts;
@@ -197,6 +198,9 @@ public final class SwitchReporter {
       changes.addAll(NetworkCommands.removeFlows(BaseRules.obsolete(context.network().view(), sw)));
     }
     List<FlowRule> missing = BaseRules.missing(context.network().view(), baseRules);
+    if (!topology.switches().containsKey(id)) {
+      missing.addAll(0, ClosedSwitch.untilPoliciesArrive(context.network().view(), id));
+    }
     if (!missing.isEmpty()) {
       changes.add(new NetworkCommand.AddFlows(id, missing));
     }

@@ -3,7 +3,6 @@ package io.vantage.server.admin;
 import com.google.common.collect.Streams;
 import io.vantage.apps.facts.FactTypes;
 import io.vantage.apps.forwarding.protection.ProtectionStatus;
-import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.ConnectPoint;
@@ -12,6 +11,7 @@ import io.vantage.model.Link;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.RuleText;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.FactStore;
 import io.vantage.network.KnownLinks;
 import io.vantage.network.LinkMeasurement;
@@ -143,7 +143,7 @@ public record Alarms(
                             .filter(text -> !known.connected())));
     return Streams.concat(
         refusals(dpid).stream(),
-        DesiredRules.rulesOn(state.view(), dpid, Policy::blocks)
+        DesiredRules.rulesOn(state.view(), dpid, ClosedSwitch::isClosedBy)
             .map(rule ->
                 alarm(
                     Optional.of(dpid),

@@ -4,14 +4,12 @@ import com.google.common.collect.Streams;
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.support.Tracking;
 import io.vantage.apps.verification.AddressResolution;
+import io.vantage.apps.verification.Exchange;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.apps.verification.Trace;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.IpPrefix;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.packet.Payload;
-import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
@@ -24,7 +22,6 @@ import io.vantage.server.api.network.TraceApi.TraceVerdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Answers the question why one host cannot reach another. It checks the two hosts, the way of a
@@ -47,17 +44,6 @@ public final class Conversation {
           Field.TCP_DST,
           Field.UDP_SRC,
           Field.UDP_DST);
-
-  /** A packet, and its reply if it reaches a host. */
-  public record Exchange(Trace packet, Optional<Trace> reply) {
-    Stream<Trace> traces() {
-      return Stream.concat(Stream.of(packet), reply.stream());
-    }
-
-    public Optional<Trace> lost() {
-      return traces().filter(trace -> trace.outcome() != Trace.Outcome.ALLOWED).findFirst();
-    }
-  }
 
   /** The verdict, and the traces that have led to it. */
   public record Diagnosis(TraceVerdict verdict, Exchange desired, Exchange onSwitches) {}
@@ -135,8 +121,8 @@ public final class Conversation {
     }
     PacketTracer real =
         withFailure(tracers.ofRulesOnSwitches(/* fresh= */ checks.replyProbes().isPresent()));
-    Exchange desired = follow(traffic.get(), withFailure(tracers.ofDesiredRules()));
-    Exchange onSwitches = follow(traffic.get(), real);
+    Exchange desired = Exchange.follow(traffic.get(), withFailure(tracers.ofDesiredRules()));
+    Exchange onSwitches = Exchange.follow(traffic.get(), real);
     Optional<Problem> problem =
         checks
             .findDuplicate(traffic.get())
@@ -144,9 +130,9 @@ public final class Conversation {
                 lossIn(onSwitches)
                     .map(loss -> withFailedIntent(loss, traffic.get()))
                     .map(loss -> checks.findOwnGateway(traffic.get()).orElse(loss)))
-            .or(() -> findStoppedApp(onSwitches.packet))
+            .or(() -> findStoppedApp(onSwitches.packet()))
             .or(() ->
-                checkHosts(traffic.get(), onSwitches.packet, real)
+                checkHosts(traffic.get(), onSwitches.packet(), real)
                     .map(fault -> withNormalAction(fault, onSwitches)))
             .or(() -> doubtAbout(onSwitches, desired));
     return new Diagnosis(
@@ -168,41 +154,12 @@ public final class Conversation {
         .findFirst();
   }
 
-  /**
-   * Follows every path that the packet can take, and returns one on which it is lost, if there is
-   * any.
-   */
-  private static Exchange follow(TestTraffic traffic, PacketTracer tracer) {
-    List<Trace> paths = traffic.traceConnection(tracer);
-    Trace packet = Trace.firstUnexpected(Trace.Outcome.ALLOWED, paths);
-    List<Trace> replies =
-        paths.stream()
-            .filter(any -> packet.outcome() == Trace.Outcome.ALLOWED)
-            .flatMap(path -> path.delivery().flatMap(traffic::replies).stream())
-            .distinct()
-            .flatMap(back -> back.traceConnection(tracer).stream())
-            .map(reply -> passesNat(packet) ? reply : checkSource(reply, traffic))
-            .toList();
-    return new Exchange(
-        packet,
-        replies.isEmpty()
-            ? Optional.empty()
-            : Optional.of(Trace.firstUnexpected(Trace.Outcome.ALLOWED, replies)));
-  }
-
-  /** The connection tracker restores the source of a reply, which a trace does not model. */
-  private static boolean passesNat(Trace packet) {
-    return actionsOf(packet)
-        .anyMatch(
-            action -> action instanceof Action.Conntrack tracking && tracking.nat().isPresent());
-  }
-
   /** Names what must recognise the reply by its connection. A trace assumes that it does. */
   private static Optional<String> trackerOf(Exchange exchange) {
-    if (exchange.traces().anyMatch(Conversation::passesNat)) {
+    if (exchange.traces().anyMatch(Exchange::passesNat)) {
       return Optional.of("NAT");
     }
-    return exchange.reply.stream()
+    return exchange.reply().stream()
         .flatMap(reply -> reply.steps().stream())
         .filter(step -> step.rule().match().fields().contains(Tracking.REPLY))
         .findAny()
@@ -210,36 +167,9 @@ public final class Conversation {
   }
 
   private static boolean rewritesEndpoint(Trace packet) {
-    return actionsOf(packet)
+    return Exchange.actionsOf(packet)
         .flatMap(action -> action.writtenField().stream())
         .anyMatch(ENDPOINT_FIELDS::contains);
-  }
-
-  private static Stream<Action> actionsOf(Trace packet) {
-    return packet.steps().stream().flatMap(step -> step.rule().allActions());
-  }
-
-  /** A sender accepts only a reply from the address and port that it has sent to. */
-  private static Trace checkSource(Trace reply, TestTraffic request) {
-    if (reply.delivery().isEmpty()) {
-      return reply;
-    }
-    Payload.Ip packet = reply.delivery().get().packet();
-    int port =
-        packet.transport() instanceof TransportHeader.Ports ports ? ports.src() : request.dstPort();
-    if (request.to().prefix().orElseThrow().contains(packet.src()) && port == request.dstPort()) {
-      return reply;
-    }
-    String reason =
-        "it arrives from %s%s, to which the sender has not sent, since a rule rewrites only one direction"
-            .formatted(IpPrefix.of(packet.src()), port == 0 ? "" : " port " + port);
-    return new Trace(
-        Trace.Outcome.DENIED,
-        reason,
-        reply.hops(),
-        reply.steps(),
-        Optional.empty(),
-        reply.isCertain());
   }
 
   /** A failed intent may be why rules are missing. It may also be harmless, so the cause stays. */
@@ -256,7 +186,7 @@ public final class Conversation {
   private static Problem withNormalAction(Problem fault, Exchange exchange) {
     return exchange
             .traces()
-            .flatMap(Conversation::actionsOf)
+            .flatMap(Exchange::actionsOf)
             .anyMatch(new Action.Output(PortNumbers.NORMAL)::equals)
         ? new Problem(
             fault.outcome,
@@ -270,7 +200,7 @@ public final class Conversation {
     return exchange
         .lost()
         .map(lost -> {
-          boolean isReply = exchange.reply.isPresent();
+          boolean isReply = exchange.reply().isPresent();
           String cause = (isReply ? "the reply is lost: " : "") + tracers.causeOf(lost, isReply);
           return lost.isCertain() ? Problem.of(lost, cause) : Problem.unknown(cause).orElseThrow();
         });

@@ -116,7 +116,7 @@ public record FlowRules(
                         entry.reason(),
                         entry.revision()),
                     missing.reason(entry),
-                    found.get(entry.rule().key()),
+                    found.find(entry.rule().key()),
                     found.readAt(entry.rule().dpid())));
     if (!unmanaged) {
       return managed;
@@ -125,12 +125,19 @@ public record FlowRules(
         switches.stream()
             .flatMap(found::on)
             .filter(flow ->
-                !isOwner || !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
+                !isOwner
+                    || !flow.isFullyDecoded()
+                    || (view.flow(flow.rule().key()).isEmpty() && !isPlacedByVantage(flow.rule())))
             .filter(flow -> selected.test(FlowState.ADDED, apps.local.asAdded(flow.rule())))
             .map(flow ->
                 FlowResponse.ofUnmanaged(
                     apps.local.asAdded(flow.rule()), flow, found.readAt(flow.rule().dpid())));
     return Stream.concat(managed.stream(), others).sorted(ORDER).toList();
+  }
+
+  private static boolean isPlacedByVantage(FlowRule onSwitch) {
+    return Cookies.isReplicated(onSwitch.cookie())
+        && TableLayout.isKeptForPolicies(onSwitch.table());
   }
 
   /** Commits rules. With a timeout, it also waits until the switches have confirmed them. */
@@ -149,6 +156,7 @@ public record FlowRules(
     }
 
     try {
+      rules.forEach(new RuleConflicts(state.view())::requireEnforceable);
       apps.local.quota.admit(isOfApps ? rules : List.of());
     } catch (CommandRejectedException e) {
       throw ApiException.conflict(e.getMessage());
@@ -264,7 +272,7 @@ public record FlowRules(
     Map<Integer, String> reserved =
         Stream.of(Stage.values())
             .filter(stage -> stage.isReserved() && maintainers.contains(stage.owner()))
-            .collect(Collectors.toMap(Stage::ordinal, Stage::owner));
+            .collect(Collectors.toMap(Stage::number, Stage::owner));
     for (FlowRule rule : rules) {
       Optional<FlowRule> replaced =
           state
@@ -279,14 +287,18 @@ public record FlowRules(
         throw ApiException.conflict(
             "the owner %s maintains its rules itself. Choose another owner"
                 .formatted(rule.owner()));
-      } else if (reserved.containsKey(rule.table()) || isForApps(rule)) {
+      } else if (reserved.containsKey(rule.table())
+          || isForApps(rule)
+          || TableLayout.isKeptForPolicies(rule.table())) {
         throw ApiException.conflict(
             "table %d belongs to %s. Use table %d, or a table from %d to %d"
                 .formatted(
                     rule.table(),
                     isForApps(rule)
                         ? "the apps of users"
-                        : "the running app " + reserved.get(rule.table()),
+                        : TableLayout.isKeptForPolicies(rule.table())
+                            ? "the policies"
+                            : "the running app " + reserved.get(rule.table()),
                     Stage.FORWARDING.ordinal(),
                     AppStage.FIRST_OF_PIPELINES,
                     AppStage.REQUESTS.number() - 1));

@@ -7,6 +7,8 @@ import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.network.GatewayMode;
+import io.vantage.network.UserTables;
+import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,6 +60,15 @@ public record RulesOnSwitches(ReplicatedState state, Reader reader) {
     /** Returns a rule, unless it has parts that Vantage cannot express. */
     Optional<FlowCounters> get(FlowKey key) {
       return Optional.ofNullable(byKey.get(key));
+    }
+
+    /** Returns a stored rule, even if a policy has moved it to another table. */
+    Optional<FlowCounters> find(FlowKey stored) {
+      FlowKey moved = UserTables.movedKey(stored);
+      return get(moved)
+          .filter(flow ->
+              UserTables.isMoved(moved.table()) && Cookies.isReplicated(flow.rule().cookie()))
+          .or(() -> get(stored));
     }
   }
 

@@ -110,7 +110,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
       }
       Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
     }
-    return PacketTracer.ofPolicies(state.view(), BuiltInApps::isForwarder);
+    return PacketTracer.ofDesiredRules(state.view(), /* hasForwardingApp= */ true);
   }
 
   /** Returns a warning for each stopped app whose rules are still in force. */

@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import static io.vantage.model.InvalidFieldException.checkField;
 import static java.util.function.Predicate.not;
 
+import io.vantage.apps.verification.Exchange;
 import io.vantage.apps.verification.Expectation;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.SwitchTrace;
@@ -21,6 +22,15 @@ import io.vantage.server.api.ApiException;
 import io.vantage.server.api.HostName;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.TraceApi;
+import io.vantage.server.api.network.TraceApi.PolicyTestRequest;
+import io.vantage.server.api.network.TraceApi.PolicyTestResponse;
+import io.vantage.server.api.network.TraceApi.PolicyTestResult;
+import io.vantage.server.api.network.TraceApi.SwitchTraceResponse;
+import io.vantage.server.api.network.TraceApi.TraceResponse;
+import io.vantage.server.api.network.TraceApi.TraceStep;
+import io.vantage.server.api.network.TraceApi.TracedOutput;
+import io.vantage.server.api.network.TraceApi.TracedPacket;
+import io.vantage.server.api.network.TraceApi.TracedRule;
 import io.vantage.server.api.schema.FieldError;
 import io.vantage.southbound.Cookies;
 import java.util.ArrayList;
@@ -102,7 +112,7 @@ record TraceResource(Administration admin) implements TraceApi {
         .collect(Collectors.joining(","));
   }
 
-  private static TracedExchange toExchange(Names names, Conversation.Exchange exchange) {
+  private static TracedExchange toExchange(Names names, Exchange exchange) {
     return new TracedExchange(
         exchange.lost().isEmpty(),
         toPacket(names, exchange.packet()),

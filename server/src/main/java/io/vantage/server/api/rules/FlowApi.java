@@ -5,7 +5,6 @@ import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.vantage.apps.intent.Intent;
-import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
@@ -23,6 +22,7 @@ import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.server.api.ActionSpec;
 import io.vantage.server.api.AwaitedState;
 import io.vantage.server.api.Commit;
@@ -224,7 +224,7 @@ public interface FlowApi {
       // The user must see every rule that its switch has refused, or that blocks it.
       boolean isInternal =
           entry.state() != FlowState.FAILED
-              && !Policy.blocks(entry.rule())
+              && !ClosedSwitch.isClosedBy(entry.rule())
               && entry.rule().purpose().kind() != Purpose.Kind.REQUESTED;
       return new FlowResponse(
           FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),

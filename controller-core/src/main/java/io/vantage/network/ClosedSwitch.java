@@ -1,0 +1,62 @@
+package io.vantage.network;
+
+import io.vantage.model.DatapathId;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.Purpose;
+import java.util.List;
+
+/** Builds the rules with which a policy stops a switch that does not enforce its denials. */
+public final class ClosedSwitch {
+  /** No rule of this class has a lower priority. */
+  static final int LOWEST_PRIORITY = TableLayout.BLOCK_PRIORITY - Stage.SERVICES.number();
+
+  /**
+   * The fact that a policy denies something. A new switch is closed until that policy has given it
+   * its rules, and has removed the closing one as it removes any rule that it does not need.
+   *
+   * @param table the policy's table
+   */
+  public record Denials(int table) {
+    public Denials(Stage stage) {
+      this(stage.number());
+    }
+  }
+
+  private ClosedSwitch() {}
+
+  /**
+   * Returns the rule that drops all packets of a switch, except for probes.
+   *
+   * @param table the policy's table
+   * @param since the reason, which can follow the word "since"
+   */
+  public static FlowRule rule(DatapathId dpid, int table, String app, String since) {
+    return FlowRule.on(dpid)
+        .table(0)
+        .priority(TableLayout.BLOCK_PRIORITY - table)
+        .owner(app)
+        .purpose(
+            Purpose.rejection(
+                "switch %s forwards nothing, since the app %s %s".formatted(dpid, app, since)))
+        .build();
+  }
+
+  /** Returns the rules that a switch must get before all others when it first connects. */
+  public static List<FlowRule> untilPoliciesArrive(NetworkView view, DatapathId dpid) {
+    return FactStore.read(view, Denials.class).entrySet().stream()
+        .map(policy ->
+            rule(
+                dpid, policy.getKey().table(), policy.getValue(), "has not given it its rules yet"))
+        .toList();
+  }
+
+  /** Returns whether a rule rejects all packets of its switch. */
+  public static boolean isClosedBy(FlowRule rule) {
+    return rule.purpose().kind() == Purpose.Kind.REJECTION
+        && rule.table() == 0
+        && rule.match().equals(Match.ANY);
+  }
+}
