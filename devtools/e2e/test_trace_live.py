@@ -158,20 +158,17 @@ def test_should_follow_a_whole_tcp_connection(net: Any, rule: str, cause: str) -
     assert cause in sentence
 
 
-def test_should_warn_about_rules_that_contradict_the_firewall(net: Any) -> None:
-    def warnings(rule: str) -> str:
-        added = vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": rule})
-        vantage("switches/s2/flows/text", "DELETE", {"text": rule})
-        return " ".join(added["warnings"])
-
+def test_should_apply_the_firewall_before_a_rule_in_the_first_table(net: Any) -> None:
+    rules = {"text": "tcp,actions=output:1\npriority=100,udp,actions=drop"}
     vantage("apps/acl/settings", "PUT", {"rules": ["allow proto=udp", "deny dst=web"]})
+    vantage("switches/s2/flows/text?wait=ADDED", "POST", rules)
     await_convergence()
     try:
-        assert "that the firewall denies" in warnings("tcp,actions=output:1")
-        assert "that a line of the firewall allows" in warnings("priority=100,udp,actions=drop")
-        assert not warnings("table=forwarding,tcp,actions=output:1")
-        assert not warnings("priority=100,tcp,actions=drop")
+        assert "line 2 of the firewall" in verdict("tcp/80")
+        assert "(table 0, priority 100, udp) drops it" in verdict("udp/53")
+        assert {flow["table"] for flow in vantage("switches/s2/flows?owner=rest")["flows"]} == {0}
     finally:
+        vantage("switches/s2/flows/text", "DELETE", rules)
         vantage("apps/acl/settings", "PUT", {"rules": []})
         await_convergence()
 

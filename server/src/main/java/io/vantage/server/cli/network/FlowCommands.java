@@ -257,7 +257,7 @@ public final class FlowCommands {
       },
       footer = {
         "  vantage flow add s1 priority=200,ip,nw_dst=10.0.0.2,actions=output:2",
-        "  vantage flow add s1 --table forwarding --match ip,ip_dst=h2 --actions output:s1-eth2",
+        "  vantage flow add s1 --match ip,ip_dst=h2 --actions output:s1-eth2",
         "  vantage flow add s1 --file rules.txt --wait ADDED"
       })
   static void add(
