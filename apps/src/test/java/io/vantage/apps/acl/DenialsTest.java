@@ -1,5 +1,10 @@
 package io.vantage.apps.acl;
 
+import io.vantage.model.text.RuleText;
+import io.vantage.model.DatapathId;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.network.NetworkCommand;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
@@ -98,6 +103,45 @@ class DenialsTest {
     assertThat(denied.count("udp")).isEqualTo(denied.count("udp,udp_dst=53")).isEqualTo(1);
     assertThat(denied.heard("not IP")).isEqualTo(1);
     assertThat(other.count("udp")).isEqualTo(2);
+  }
+
+  private void addRule(int dpid, String text) {
+    FlowRule rule = RuleText.parse(new DatapathId(dpid), text).owner("user").build();
+    fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
+    fabric.advance(Duration.ofSeconds(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"deny dst=h2", "allow dst=h3;allow dst=239.1.1.1 proto=tcp;deny"})
+  void shouldKeepACopyThatARuleSendsFromTheDeniedHost(String lines) {
+    build(new Forwarding(), lines.split(";"));
+    addRule(2, "udp,actions=all");
+
+    sendUdp(other.mac(), "10.0.0.3", 7, 8);
+
+    assertThat(denied.count("udp")).isZero();
+    assertThat(other.count("udp")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,allow proto=tcp", "2,allow proto=tcp", "1,allow reply", "2,allow reply"})
+  void shouldCheckTheDestinationThatARuleHasWritten(int dpid, String first) {
+    build(new Forwarding(), first, "deny src=h1 dst=h2 proto=udp dport=7");
+    addRule(dpid, "udp,ip_dst=10.0.0.3,actions=set_field:10.0.0.2->ip_dst,set_field:%s->eth_dst,goto_table:6".formatted(denied.mac()));
+
+    sendUdp(other.mac(), "10.0.0.3", 7, 8);
+    sendUdp(other.mac(), "10.0.0.3", 8, 8);
+
+    assertThat(denied.count("udp")).isEqualTo(denied.count("udp,udp_dst=8")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldKeepTheBroadcastOfALargerSubnetFromADeniedPrefix() {
+    build(new Forwarding(), "deny dst=10.0.0.2/32");
+
+    sendUdp(denied.mac(), "10.0.0.255", 7, 8);
+
+    assertThat(denied.count("udp")).isZero();
   }
 
   @Test

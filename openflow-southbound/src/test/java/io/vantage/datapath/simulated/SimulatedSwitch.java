@@ -1,5 +1,9 @@
 package io.vantage.datapath.simulated;
 
+import io.vantage.datapath.simulated.PlainSwitch;
+import io.vantage.model.SwitchDescription;
+import io.vantage.datapath.simulated.PlainChannel;
+
 import io.vantage.datapath.SwitchErrors;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.counters.FlowCounters;
@@ -161,6 +165,11 @@ public final class SimulatedSwitch extends PlainSwitch {
     return datapath.rules().stream()
         .map(rule -> new FlowCounters(display.apply(rule), 7, 700, 1000))
         .toList();
+  }
+
+  /** Makes the switch one on which the policies work. Call it before the switch connects. */
+  public void haveExtensions() {
+    description = new SwitchDescription("", "Emulated switch", "", "", "");
   }
 
   public int ruleCount() {
