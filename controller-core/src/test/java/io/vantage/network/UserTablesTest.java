@@ -1,32 +1,32 @@
 package io.vantage.network;
 
-import java.util.Comparator;
-import io.vantage.model.DatapathId;
-import io.vantage.model.PortNumbers;
-import java.net.InetAddress;
-import io.vantage.model.packet.Pipeline;
-import io.vantage.model.packet.Frames;
-import io.vantage.model.rule.Action;
-import io.vantage.model.rule.FlowEntry;
-import java.util.stream.IntStream;
-import io.vantage.model.rule.Field;
-import java.util.SplittableRandom;
-import java.util.ArrayList;
-import io.vantage.model.rule.Group;
-import org.junit.jupiter.params.ParameterizedTest;
-import com.google.common.collect.Lists;
-import io.vantage.model.packet.PacketFields;
-import io.vantage.model.MacAddress;
-import io.vantage.model.text.RuleText;
-import io.vantage.kit.Fabric;
-import java.util.Collection;
-import java.util.Optional;
-import org.junit.jupiter.params.provider.MethodSource;
-import io.vantage.model.rule.FlowRule;
-import java.util.List;
-import java.util.random.RandomGenerator;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import io.vantage.kit.Fabric;
+import io.vantage.model.DatapathId;
+import io.vantage.model.MacAddress;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.Pipeline;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
+import io.vantage.model.text.RuleText;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A policy that allows everything must not change what the rules of users do with a packet. */
 class UserTablesTest {
@@ -44,7 +44,8 @@ class UserTablesTest {
     try (Fabric fabric = new Fabric()) {
       fabric.addSwitch(1, 4);
       fabric.desireTableMissRules();
-      List<FlowRule> rules = IntStream.range(0, 12).mapToObj(number -> draw(number, random)).toList();
+      List<FlowRule> rules =
+          IntStream.range(0, 12).mapToObj(number -> draw(number, random)).toList();
       fabric.network().apply(new NetworkCommand.AddFlows(SWITCH, rules));
       NetworkView view = fabric.network().view();
 
@@ -69,9 +70,19 @@ class UserTablesTest {
             "resubmit(,%d),%s".formatted(next, output),
             "ct(table=%d)".formatted(next),
             "write_actions(%s),write_metadata:0x5/0xd,goto_table:%d".formatted(output, next));
-    String match = List.of("priority=0", "priority=%d,ip,in_port=1", "priority=%d,ip,in_port=2", "priority=%d,ip").get(random.nextInt(4));
+    String match =
+        List.of(
+                "priority=0",
+                "priority=%d,ip,in_port=1",
+                "priority=%d,ip,in_port=2",
+                "priority=%d,ip")
+            .get(random.nextInt(4));
     String chosen = actions.get(random.nextInt(actions.size()));
-    return RuleText.parse(SWITCH, "table=%d,%s,actions=%s".formatted(table, match.formatted(10 + number), match.contains("ip") ? chosen : output))
+    return RuleText.parse(
+            SWITCH,
+            "table=%d,%s,actions=%s"
+                .formatted(
+                    table, match.formatted(10 + number), match.contains("ip") ? chosen : output))
         .owner("cli")
         .build();
   }
@@ -120,7 +131,11 @@ class UserTablesTest {
           }
         };
     Frames.Endpoint end = new Frames.Endpoint(InetAddress.ofLiteral("10.0.0.1"), 7);
-    new Pipeline(tables, inPort, Frames.udp(MacAddress.BROADCAST, MacAddress.ZERO, 0, end, end, new byte[0])).run();
+    new Pipeline(
+            tables,
+            inPort,
+            Frames.udp(MacAddress.BROADCAST, MacAddress.ZERO, 0, end, end, new byte[0]))
+        .run();
     return outputs;
   }
 }

@@ -4,6 +4,7 @@ import io.vantage.model.IpPrefix;
 import io.vantage.model.packet.Payload;
 import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.Action;
+import io.vantage.network.topology.Topology;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,7 +32,8 @@ public record Exchange(Trace packet, Optional<Trace> reply) {
             .flatMap(path -> path.delivery().flatMap(traffic::replies).stream())
             .distinct()
             .flatMap(back -> back.traceConnection(tracer).stream())
-            .map(reply -> passesNat(packet) ? reply : checkSource(reply, traffic))
+            .map(reply ->
+                passesNat(packet) ? reply : checkEndpoints(reply, traffic, tracer.topology))
             .toList();
     return new Exchange(
         packet,
@@ -52,20 +54,30 @@ public record Exchange(Trace packet, Optional<Trace> reply) {
   }
 
   /** A sender accepts only a reply from the address and port that it has sent to. */
-  private static Trace checkSource(Trace reply, TestTraffic request) {
+  private static Trace checkEndpoints(Trace reply, TestTraffic request, Topology topology) {
     if (reply.delivery().isEmpty()) {
       return reply;
     }
     Payload.Ip packet = reply.delivery().get().packet();
     int port =
         packet.transport() instanceof TransportHeader.Ports ports ? ports.src() : request.dstPort();
-    if ((request.to().isHost() || request.to().prefix().orElseThrow().contains(packet.src()))
-        && port == request.dstPort()) {
+    boolean isFromReceiver =
+        request.to().prefix().filter(asked -> asked.contains(packet.src())).isPresent()
+            || (request.to().isHost()
+                && topology.hostsWith(packet.src()).stream().anyMatch(request.to()::includes));
+    String reason;
+    if (packet.transport() instanceof TransportHeader.Ports ports
+        && ports.dst() != request.srcPort()) {
+      reason = "a rule changes its destination port to " + ports.dst();
+    } else if (!request.from().includes(reply.delivery().get().host())) {
+      reason = "a rule leads it to another host, at " + reply.delivery().get().host().location();
+    } else if (isFromReceiver && port == request.dstPort()) {
       return reply;
+    } else {
+      reason =
+          "it arrives from %s%s, to which the sender has not sent, since a rule rewrites only one direction"
+              .formatted(IpPrefix.of(packet.src()), port == 0 ? "" : " port " + port);
     }
-    String reason =
-        "it arrives from %s%s, to which the sender has not sent, since a rule rewrites only one direction"
-            .formatted(IpPrefix.of(packet.src()), port == 0 ? "" : " port " + port);
     return new Trace(
         Trace.Outcome.DENIED,
         reason,

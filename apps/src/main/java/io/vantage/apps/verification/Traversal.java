@@ -5,7 +5,10 @@ import io.vantage.apps.verification.Trace.Step;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
+import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload;
 import io.vantage.model.packet.Pipeline;
@@ -142,8 +145,18 @@ final class Traversal {
     } else if (!now.dst().equals(natDestination.map(IpPrefix::address).orElse(before.dst()))
         && !receiver.addresses().contains(now.dst())) {
       giveUp("a rule changes its destination address to " + IpPrefix.of(now.dst()));
+    } else if (!receiver.addresses().contains(now.dst())
+        && tracer.topology.hostsWith(now.dst()).stream()
+            .anyMatch(owner -> !owner.mac().equals(receiver.mac()))
+        && EthernetHeader.dst(frame) != EthernetHeader.dst(sent)
+        && !Frames.isOwn(new MacAddress(EthernetHeader.src(frame)))) {
+      giveUp(
+          "a rule gives it the MAC address of the host at " + port + ", which may not pass it on");
     } else {
-      delivery = Optional.of(new Trace.Delivery(receiver, now));
+      // Of several copies, the one with the address that the sender has used gets the reply.
+      if (delivery.filter(earlier -> earlier.packet().dst().equals(before.dst())).isEmpty()) {
+        delivery = Optional.of(new Trace.Delivery(receiver, now));
+      }
       arrivals.add(
           port
               + natSource.map(address -> " with the source " + address).orElse("")

@@ -1,10 +1,5 @@
 package io.vantage.apps.acl;
 
-import io.vantage.model.text.RuleText;
-import io.vantage.model.DatapathId;
-import io.vantage.model.rule.FlowRule;
-import io.vantage.network.NetworkCommand;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
@@ -13,6 +8,7 @@ import io.vantage.apps.fragments.Fragments;
 import io.vantage.apps.reactive.Reactive;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
+import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Fragmenter;
@@ -20,7 +16,10 @@ import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.text.RuleText;
+import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
 import java.time.Duration;
 import java.util.List;
@@ -127,7 +126,10 @@ class DenialsTest {
   @CsvSource({"1,allow proto=tcp", "2,allow proto=tcp", "1,allow reply", "2,allow reply"})
   void shouldCheckTheDestinationThatARuleHasWritten(int dpid, String first) {
     build(new Forwarding(), first, "deny src=h1 dst=h2 proto=udp dport=7");
-    addRule(dpid, "udp,ip_dst=10.0.0.3,actions=set_field:10.0.0.2->ip_dst,set_field:%s->eth_dst,goto_table:6".formatted(denied.mac()));
+    addRule(
+        dpid,
+        "udp,ip_dst=10.0.0.3,actions=set_field:10.0.0.2->ip_dst,set_field:%s->eth_dst,goto_table:6"
+            .formatted(denied.mac()));
 
     sendUdp(other.mac(), "10.0.0.3", 7, 8);
     sendUdp(other.mac(), "10.0.0.3", 8, 8);

@@ -1,11 +1,8 @@
 package io.vantage.datapath.simulated;
 
-import io.vantage.datapath.simulated.PlainSwitch;
-import io.vantage.model.SwitchDescription;
-import io.vantage.datapath.simulated.PlainChannel;
-
 import io.vantage.datapath.SwitchErrors;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.SwitchDescription;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.rule.FlowKey;
