@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import contextlib
+import http.server
 import json
+import os
 import shutil
 import socket
 import ssl
 import struct
+import threading
 import urllib.error
 import urllib.request
 from pathlib import Path
@@ -15,7 +18,7 @@ from typing import Any
 
 import pytest
 from harness import REPLICAS, command, eventually, kill_replica, running, vantage
-from vantage_sdn import Client
+from vantage_sdn import Client, VantageError
 
 pytestmark = pytest.mark.slow
 
@@ -24,11 +27,9 @@ def new_token(name: str, role: str) -> str:
     return str(vantage("tokens", "POST", {"name": name, "role": role})["token"])
 
 
-def read_as(token: str, path: str) -> tuple[int, str]:
+def read_as(token: str, path: str, at: str = REPLICAS[0]) -> tuple[int, str]:
     """Returns the status and the body of a read."""
-    request = urllib.request.Request(
-        f"http://127.0.0.1:8181/api/v1/{path}", headers={"Authorization": f"Bearer {token}"}
-    )
+    request = urllib.request.Request(f"http://{at}:8181/api/v1/{path}", headers={"Authorization": f"Bearer {token}"})
     try:
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=30) as answer:
             return answer.status, answer.read().decode()
@@ -51,8 +52,8 @@ def test_should_say_how_old_its_answers_are_and_distrust_tokens_without_a_leader
     assert read_as(operator, "capture")[0] == 200
 
     kill_replica("r2")
-    eventually(lambda: read_as(operator, "capture")[0] == 503, "the token only reads")
-    assert read_as(operator, "switches")[0] == 200
+    eventually(lambda: read_as(operator, "capture")[0] == 503, "the token is refused")
+    assert read_as(operator, "switches")[0] == 503
     assert vantage("capture")["messages"] == []
     assert " s old, because http://127.0.0.1:8181 has had no leader" in command("switch", "list")
     assert "the replica on 127.0.0.1 is not ready" in command("doctor", check=False)
@@ -89,6 +90,34 @@ def test_should_hide_secret_settings_from_viewers(tmp_path: Path) -> None:
         assert "sesame" not in read_as(viewer, path)[1]
     assert (read_as(operator, "export")[0], read_as(viewer, "export")[0]) == (200, 403)
     assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {"server": "example", "shared_secret": "(hidden)"}
+
+
+@pytest.mark.cluster(replicas=3, apps=[])
+def test_should_give_no_token_to_a_program_at_the_address_of_a_stopped_replica(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("VANTAGE_TOKEN", new_token("travels", "viewer"))
+    received = []
+
+    class Relay(http.server.BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            received.append(self.headers.get("Authorization", ""))
+            status, body = read_as("", self.path.removeprefix("/api/v1/").lstrip("/"), at=REPLICAS[1])
+            self.send_response(status)
+            self.end_headers()
+            self.wfile.write(body.encode())
+
+    eventually(lambda: read_as(os.environ["VANTAGE_TOKEN"], "switches", at=REPLICAS[1])[0] == 200, "the token is known")
+    assert Client().switches() == [] and "token" not in command("switch", "list")
+    kill_replica("r1")
+    with http.server.ThreadingHTTPServer((REPLICAS[0], 8181), Relay) as relay:
+        threading.Thread(target=relay.serve_forever).start()
+        try:
+            command("switch", "list", check=False)
+            with contextlib.suppress(VantageError):
+                Client().switches()
+        finally:
+            relay.shutdown()
+
+    assert received and os.environ["VANTAGE_TOKEN"] not in str(received)
 
 
 def greet_with_version(version: int) -> None:

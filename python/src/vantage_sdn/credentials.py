@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import hmac
 import http.client
 import ipaddress
@@ -14,6 +15,9 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 _TIMEOUT_SECONDS = 4.0
+
+named: set[str] = set()
+"""The URLs that a user has named alone. They get `VANTAGE_TOKEN` without a proof, because they may be tunnels."""
 
 
 def address(url: str) -> tuple[str, int]:
@@ -43,19 +47,35 @@ def token(url: str) -> str:
         host, port = connection.sock.getpeername()[:2]
         if not ipaddress.ip_address(host).is_loopback:
             return ""
-        if given is not None:
+        if given is not None and url in named:
             return given.strip()
-        # The replica names its token file and must prove that it knows the token, because any program could be
-        # listening on this port.
-        challenge = secrets.token_hex(16)
+        # The replica must prove that it knows the token, because any program could be listening on this port.
         try:
-            connection.request("GET", f"/api/v1/local?challenge={challenge}")
-            local = json.load(connection.getresponse())
-            message = f"{challenge} {ipaddress.ip_address(host).packed.hex()} {port}".encode()
-            found = (_read(Path(file)) for file in local["tokenFiles"])
-            return next((it for it in found if hmac.digest(it.encode(), message, "sha256").hex() == local["proof"]), "")
+            if given is None:
+                return _token_in_file(connection, host, port)
+            return given.strip() if _knows(connection, given.strip(), host, port) else ""
         except (ValueError, KeyError, TypeError, http.client.HTTPException):
             return ""
+
+
+def _token_in_file(connection: http.client.HTTPConnection, host: str, port: int) -> str:
+    challenge = secrets.token_hex(16)
+    connection.request("GET", f"/api/v1/local?challenge={challenge}")
+    local = json.load(connection.getresponse())
+    message = f"{challenge} {ipaddress.ip_address(host).packed.hex()} {port}".encode()
+    proofs = local["proof"], local.get("sudoProof")
+    found = (_read(Path(file)) for file in local["tokenFiles"])
+    return next((it for it in found if hmac.digest(it.encode(), message, "sha256").hex() in proofs), "")
+
+
+def _knows(connection: http.client.HTTPConnection, secret: str, host: str, port: int) -> bool:
+    key, challenge = hashlib.sha256(secret.encode()).hexdigest().encode(), secrets.token_hex(16)
+    connection.request("GET", f"/api/v1/proof?id={hashlib.sha256(key).hexdigest()}&challenge={challenge}")
+    response = connection.getresponse()
+    if response.status == http.client.SERVICE_UNAVAILABLE:
+        raise ConnectionError("it cannot check tokens until it is up to date")
+    url = f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
+    return bool(json.load(response)["proof"] == hmac.digest(key, f"{challenge} {url}".encode(), "sha256").hex())
 
 
 def _directory(url: str) -> Path:

@@ -15,7 +15,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 from urllib.parse import urlencode
 
-from .credentials import address, tls, token
+from .credentials import address, named, tls, token
 
 log = logging.getLogger("vantage_sdn")
 
@@ -64,6 +64,8 @@ class Replicas:
         self._urls = [each.strip() for each in (url.split(",") if isinstance(url, str) else url)]
         for each in self._urls:
             address(each)
+        if len(self._urls) == 1:
+            named.update(self._urls)
         self.named = _LOCAL[0] if url is _LOCAL else ", ".join(self._urls)
         self._reached = False
         self.age = 0

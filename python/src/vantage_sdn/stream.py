@@ -43,7 +43,6 @@ class SwitchStream:
         self._batches: collections.deque[list[bytes]] = collections.deque()
         self._bytes = 0
         self._socket: WebSocket | None = None
-        self._tokens: dict[str, str] = {}
         self._progress_time = time.monotonic()
         self.repeated = 0
         """The number of unfinished messages that an earlier master may have executed."""
@@ -95,7 +94,6 @@ class SwitchStream:
             with contextlib.closing(socket):
                 await self._watch(socket)
         except (OSError, asyncio.TimeoutError, Refused) as error:
-            self._tokens.pop(url, None)
             return str(error) or "it does not answer"
         finally:
             self._socket = None
@@ -108,10 +106,9 @@ class SwitchStream:
         return socket.close_reason or "the connection has ended"
 
     async def _connect(self, url: str, socket: WebSocket) -> None:
-        if url not in self._tokens:
-            self._tokens[url] = await asyncio.to_thread(token, url)
+        secret = await asyncio.to_thread(token, url)
         await asyncio.get_running_loop().create_connection(lambda: socket, *address(url), ssl=tls(url))
-        headers = f"Host: {url.split('//')[-1].rstrip('/')}\r\nAuthorization: Bearer {self._tokens[url]}\r\n"
+        headers = f"Host: {url.split('//')[-1].rstrip('/')}\r\nAuthorization: Bearer {secret}\r\n"
         socket.upgrade(f"{PREFIX}openflow?dpid={self.dpid:016x}", headers)
 
     async def _watch(self, socket: WebSocket) -> None:

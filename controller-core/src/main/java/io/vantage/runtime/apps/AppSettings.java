@@ -4,6 +4,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
+import io.vantage.northbound.InvalidSettingException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -72,10 +73,31 @@ final class AppSettings<C extends Record> implements NetworkListener {
     try {
       Map<String, String> stored = view.configuration();
       String text = stored.getOrDefault(Apps.settingsKey(app.name), "{}");
-      current = reader.read(text, defaults);
+      current = read(text);
       readable = true;
     } finally {
       onChange.accept(current);
     }
+  }
+
+  /** Viewers can read an app's failures and its log, so the error must not quote a secret value. */
+  private C read(String text) {
+    try {
+      return reader.read(text, defaults);
+    } catch (IllegalArgumentException e) {
+      if (!app.isolated) {
+        throw e;
+      }
+      throw withoutValues(e);
+    }
+  }
+
+  private static IllegalArgumentException withoutValues(IllegalArgumentException error) {
+    String what =
+        error instanceof InvalidSettingException invalid
+            ? "the stored setting " + invalid.path().replaceFirst("(?s)[.\\[].*", "")
+            : "a stored setting";
+    return new IllegalArgumentException(
+        what + " is invalid. 'vantage app list' shows an operator why");
   }
 }

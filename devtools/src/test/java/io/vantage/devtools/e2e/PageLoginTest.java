@@ -3,6 +3,7 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.client.ClientCredentials;
 import io.vantage.server.local.LocalClusterPlan;
@@ -10,6 +11,9 @@ import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.topology.Topologies;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +57,7 @@ class PageLoginTest {
 
       browser.await("the network", TIMEOUT, NETWORK_IS_SHOWN);
       assertThatAFailoverToASlowReplicaKeepsTheLogin(browser, url + "/#token=" + token);
+      assertThatOnlyAReplicaGetsTheLogin(browser, url);
       assertThat(browser.exceptions()).isEmpty();
       assertThat(browser.requests()).allMatch(request -> request.startsWith("http://127.0.0."));
     }
@@ -73,6 +78,40 @@ class PageLoginTest {
 
     browser.await("the network after a failover", TIMEOUT, NETWORK_IS_SHOWN);
     browser.await("the role", TIMEOUT, "document.body.dataset.role === 'administrator'");
+  }
+
+  /**
+   * Another program passes each request on to the replica, as one at a dead replica's address
+   * could.
+   */
+  private static void assertThatOnlyAReplicaGetsTheLogin(Browser browser, String url)
+      throws IOException {
+    HttpServer relay = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    relay.createContext(
+        "/",
+        exchange -> {
+          try (exchange;
+              InputStream answer =
+                  URI.create(url + exchange.getRequestURI()).toURL().openStream()) {
+            exchange.getResponseHeaders().add("Access-Control-Allow-Origin", "*");
+            exchange.sendResponseHeaders(200, 0);
+            answer.transferTo(exchange.getResponseBody());
+          }
+        });
+    relay.start();
+    try {
+      browser.evaluate(
+          """
+          window.fake = Object.assign(new EventTarget(), {lost: true, replicas: [{id: "r2", url: "http://127.0.0.1:%d"}]});
+          import("/page/failover.js").then(({findAnother}) =>
+              void findAnother(fake, url => window.outcome = url, () => window.outcome = "none"))
+          """
+              .formatted(relay.getAddress().getPort()));
+      browser.await("the end of the search", TIMEOUT, "window.outcome !== undefined");
+      assertThat(browser.evaluate("fake.lost = false, outcome").asString()).isEqualTo("none");
+    } finally {
+      relay.stop(0);
+    }
   }
 
   private static void awaitProblem(Browser browser, String text) {

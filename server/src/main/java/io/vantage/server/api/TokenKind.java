@@ -8,6 +8,11 @@ public enum TokenKind {
   /** The token of an installed app. It is derived from the administrator's, and never stored. */
   APP,
 
+  /**
+   * The token of the user who has started the replica with sudo. It is derived from the
+   * administrator's, and never stored.
+   */
+  SUDO,
   /** A token that an administrator has created. */
   ISSUED,
 

@@ -28,7 +28,6 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 import tools.jackson.databind.type.TypeFactory;
 
@@ -141,9 +140,7 @@ public final class JsonSettings implements AppSettingsReader {
           name == null ? "[" + step.getIndex() + "]" : where.isEmpty() ? name : "." + name);
       value = name == null ? value.path(step.getIndex()) : value.path(name);
     }
-    if (Secrets.isSecret(where.toString())) {
-      value = StringNode.valueOf(Secrets.HIDDEN); // Viewers see this error as a warning.
-    }
+
     if (!where.isEmpty()) {
       return new InvalidSettingException(where.toString(), rule(problem, value), problem);
     }

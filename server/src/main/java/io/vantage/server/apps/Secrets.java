@@ -1,49 +1,75 @@
 package io.vantage.server.apps;
 
+import io.vantage.northbound.PublicSetting;
 import io.vantage.runtime.apps.Apps;
-import io.vantage.server.apps.supervisor.DesiredApp;
+import java.lang.reflect.RecordComponent;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Hides secret settings from viewers. An app marks a setting as secret by its name, which must
- * contain "secret" or "password". So the mark also holds while the app does not run.
+ * Hides the values of secret settings. A setting is secret unless its app is built in, or has
+ * declared it public. So all settings of another app are secret while it does not run. Thread-safe.
+ *
+ * @param isPublic returns the test for the names of an app's settings
  */
-public final class Secrets {
-  static final String HIDDEN = "(hidden)";
-  private static final Pattern MARK = Pattern.compile("secret|password", Pattern.CASE_INSENSITIVE);
+public record Secrets(Function<String, Predicate<String>> isPublic) {
+  /** Hides nothing, as is right for an operator. */
+  public static final Secrets NONE = new Secrets(app -> setting -> true);
 
-  private Secrets() {}
+  private static final String HIDDEN = "(hidden)";
+  private static final Pattern SETTINGS_KEY =
+      Pattern.compile(Pattern.quote(Apps.settingsKey("*")).replace("*", "\\E(.+)\\Q"));
 
-  static boolean isSecret(String name) {
-    return MARK.matcher(name).find();
+  /** Returns the secrets of a replica's apps. */
+  public static Secrets of(AppControl apps) {
+    return new Secrets(app ->
+        BuiltInApps.names().contains(app) ? setting -> true : declaredBy(app, apps)::contains);
   }
 
-  /** Returns a copy of an app's settings without the values of secrets, at any depth. */
-  public static JsonNode hide(JsonNode settings) {
-    JsonNode copy = settings.deepCopy();
-    replaceSecrets(copy);
+  private static Set<String> declaredBy(String app, AppControl apps) {
+    return apps.local.defaultSettings(app).map(Secrets::declaredIn).orElse(Set.of());
+  }
+
+  private static Set<String> declaredIn(Record settings) {
+    return Stream.of(settings.getClass().getRecordComponents())
+        .filter(setting -> setting.isAnnotationPresent(PublicSetting.class))
+        .map(RecordComponent::getName)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns a copy of an app's settings without the values of secrets. */
+  public ObjectNode hide(String app, ObjectNode settings) {
+    ObjectNode copy = settings.deepCopy();
+    settings.propertyNames().stream()
+        .filter(isPublic.apply(app).negate())
+        .forEach(setting -> copy.put(setting, HIDDEN));
     return copy;
   }
 
-  /** Does the same for a value of the configuration, if that holds the settings of an app. */
-  public static String hide(String key, String value) {
-    boolean holdsSettings = key.startsWith(Apps.KEY_PREFIX) && DesiredApp.appOf(key).isEmpty();
-    if (!holdsSettings || !isSecret(value)) {
-      return value;
-    }
-    JsonNode settings = JsonSettings.object(value);
-    JsonNode hidden = hide(settings);
-    return hidden.equals(settings) ? value : hidden.toString();
+  /** Returns whether settings of an app include a secret one. */
+  public boolean areAmong(String app, JsonNode settings) {
+    return !settings.propertyNames().stream().allMatch(isPublic.apply(app));
   }
 
-  private static void replaceSecrets(JsonNode value) {
-    if (value instanceof ObjectNode object) {
-      object.properties().stream()
-          .filter(setting -> isSecret(setting.getKey()))
-          .forEach(setting -> setting.setValue(object.stringNode(HIDDEN)));
-    }
-    value.forEach(Secrets::replaceSecrets);
+  /** Returns a value of the configuration without the values of secret settings. */
+  public String hideInConfiguration(String key, String value) {
+    return appOf(key)
+        .filter(app -> areAmong(app, JsonSettings.object(value)))
+        .map(app -> hide(app, JsonSettings.object(value)).toString())
+        .orElse(value);
+  }
+
+  private static Optional<String> appOf(String key) {
+    return Optional.of(SETTINGS_KEY.matcher(key))
+        .filter(Matcher::matches)
+        .map(found -> found.group(1));
   }
 }

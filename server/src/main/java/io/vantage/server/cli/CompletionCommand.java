@@ -91,9 +91,8 @@ final class CompletionCommand extends LocalCommand {
 
   private Stream<String> names(Subject kind) {
     ApiClient client =
-        new ApiClient(
-            url.map(given -> List.of(ApiOptions.baseUrl(given))).orElseGet(ApiOptions::localUrls),
-            TIMEOUT);
+        url.map(given -> ApiClient.ofNamed(ApiOptions.baseUrl(given), TIMEOUT))
+            .orElseGet(() -> new ApiClient(ApiOptions.localUrls(), TIMEOUT));
     return kind == Subject.APP
         ? client.of(AppApi.class).listApps().stream().map(AppApi.AppResponse::name)
         : client.of(NameApi.class).listNames(Optional.of(Names.Kind.valueOf(kind.name()))).stream()

@@ -19,9 +19,7 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import tools.jackson.core.JacksonException;
@@ -48,7 +46,7 @@ public final class ApiClient {
   private final List<String> urls;
   private final Duration timeout;
   private final Optional<Commit> minIndex;
-  private final Map<String, String> tokensByUrl;
+  private final TokenCache tokens;
   private final Consumer<String> onOldAnswer;
 
   /**
@@ -58,35 +56,41 @@ public final class ApiClient {
    * @param timeout how long a replica may send nothing
    */
   public ApiClient(List<String> urls, Duration timeout) {
-    this(List.copyOf(urls), timeout, Optional.empty(), new ConcurrentHashMap<>(), warning -> {});
+    this(List.copyOf(urls), timeout, Optional.empty(), new TokenCache(false), warning -> {});
   }
 
   private ApiClient(
       List<String> urls,
       Duration timeout,
       Optional<Commit> minIndex,
-      Map<String, String> tokensByUrl,
+      TokenCache tokens,
       Consumer<String> onOldAnswer) {
     this.onOldAnswer = onOldAnswer;
     this.urls = urls;
     this.timeout = timeout;
     this.minIndex = minIndex;
-    this.tokensByUrl = tokensByUrl;
+    this.tokens = tokens;
+  }
+
+  /** Returns a client for the URL that the user has chosen, which may be that of a tunnel. */
+  public static ApiClient ofNamed(String url, Duration timeout) {
+    return new ApiClient(
+        List.of(url), timeout, Optional.empty(), new TokenCache(true), warning -> {});
   }
 
   /** Returns a client for operations that take longer than others. */
   public ApiClient withExtraTime(Duration extra) {
-    return new ApiClient(urls, timeout.plus(extra), minIndex, tokensByUrl, onOldAnswer);
+    return new ApiClient(urls, timeout.plus(extra), minIndex, tokens, onOldAnswer);
   }
 
   /** Returns a client whose reads wait until the replica has applied a commit. */
   public ApiClient after(Commit commit) {
-    return new ApiClient(urls, timeout, Optional.of(commit), tokensByUrl, onOldAnswer);
+    return new ApiClient(urls, timeout, Optional.of(commit), tokens, onOldAnswer);
   }
 
   /** Returns a client that passes on a warning for each answer of a replica without a leader. */
   public ApiClient reportingOldAnswers(Consumer<String> listener) {
-    return new ApiClient(urls, timeout, minIndex, tokensByUrl, listener);
+    return new ApiClient(urls, timeout, minIndex, tokens, listener);
   }
 
   /** Returns an implementation of an API that sends each call as a request. */
@@ -126,7 +130,7 @@ public final class ApiClient {
   /** Returns the token that requests are sent with. */
   public String token() {
     return atFirstReachable(url -> {
-      Optional<String> token = ClientCredentials.token(url, timeout);
+      Optional<String> token = tokens.get(url, timeout);
       if (token.isEmpty()) {
         var _ = of(HealthApi.class).getHealth(); // If no replica runs, its error says that instead.
       }
@@ -136,14 +140,14 @@ public final class ApiClient {
 
   private Object call(ApiCall call) {
     return atFirstReachable(url -> {
-      boolean tokenWasCached = tokensByUrl.containsKey(url);
+      boolean tokenWasCached = tokens.has(url);
       try {
         return exchange(url, call);
       } catch (ApiException e) {
         if (e.status() != ApiException.UNAUTHORIZED || !tokenWasCached) {
           throw e;
         }
-        tokensByUrl.remove(url); // A new cluster may run at this URL.
+        tokens.forget(url); // A new cluster may run at this URL.
         return exchange(url, call);
       }
     });
@@ -156,11 +160,11 @@ public final class ApiClient {
     if (connection instanceof HttpsURLConnection secure) {
       ClientCredentials.trust(secure);
     }
-    if (call.needsToken() && !tokensByUrl.containsKey(url)) {
-      ClientCredentials.token(url, timeout).ifPresent(token -> tokensByUrl.put(url, token));
+    if (call.needsToken()) {
+      tokens
+          .get(url, timeout)
+          .ifPresent(token -> connection.setRequestProperty("Authorization", "Bearer " + token));
     }
-    Optional.ofNullable(tokensByUrl.get(url))
-        .ifPresent(token -> connection.setRequestProperty("Authorization", "Bearer " + token));
     connection.setInstanceFollowRedirects(false);
     connection.setConnectTimeout(CONNECT_MILLIS);
     connection.setReadTimeout((int) timeout.toMillis());

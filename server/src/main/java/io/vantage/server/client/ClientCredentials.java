@@ -8,6 +8,7 @@ import io.vantage.server.api.cluster.AccessApi.LocalResponse;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.security.Credentials;
 import io.vantage.server.security.Pem;
+import io.vantage.server.security.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,12 +38,22 @@ public final class ClientCredentials {
 
   /**
    * Returns the token for a replica. The result is empty if this user has no token, or if the token
-   * would be sent unencrypted to another machine.
+   * would be sent unencrypted to another machine, or to a program that has not proved to know it.
    *
    * @param timeout the time to wait for the replica's response
    * @throws IOException if a replica on this machine does not respond
    */
   public static Optional<String> token(String url, Duration timeout) throws IOException {
+    return token(url, timeout, /* isNamed= */ false);
+  }
+
+  /**
+   * Does the same as {@link #token(String, Duration)}.
+   *
+   * @param isNamed whether the user has chosen the URL. It then gets {@code VANTAGE_TOKEN} without
+   *     a proof, because it may be a tunnel to a replica with another address
+   */
+  static Optional<String> token(String url, Duration timeout, boolean isNamed) throws IOException {
     URI uri = URI.create(url);
     Optional<String> given = variable("VANTAGE_TOKEN");
     if (uri.getScheme().equals("https")) {
@@ -51,24 +62,42 @@ public final class ClientCredentials {
     InetAddress address = InetAddress.getByName(uri.getHost());
     if (!address.isLoopbackAddress()) {
       return Optional.empty();
-    } else if (given.isPresent()) {
+    } else if (given.isPresent() && isNamed) {
       return given;
     }
     String challenge = UUID.randomUUID().toString();
-    LocalResponse local;
+    InetSocketAddress replica =
+        new InetSocketAddress(address, uri.getPort() < 0 ? 80 : uri.getPort());
+    AccessApi access = new ApiClient(List.of(url), timeout).of(AccessApi.class);
     try {
-      local = new ApiClient(List.of(url), timeout).of(AccessApi.class).getLocal(challenge);
+      return given.isPresent()
+          ? given.filter(token -> knows(access, token, challenge, replica))
+          : tokenInFile(access.getLocal(challenge), challenge, replica);
     } catch (ApiException e) {
       if (e.status() == ApiException.TIMEOUT) {
         throw new IOException("no response in time", e);
+      } else if (e.status() == ApiException.UNAVAILABLE && given.isPresent()) {
+        throw new IOException(e.getMessage(), e); // Another replica may know the token.
       }
       return Optional.empty(); // The request itself will report that no replica runs there.
     }
-    InetSocketAddress replica =
-        new InetSocketAddress(address, uri.getPort() < 0 ? 80 : uri.getPort());
+  }
+
+  private static boolean knows(
+      AccessApi access, String token, String challenge, InetSocketAddress replica) {
+    String hash = Tokens.hash(token);
+    return access
+        .getProof(Tokens.idOf(hash), challenge)
+        .proof()
+        .equals(Tokens.proof(hash, challenge, Credentials.urlOf(replica)));
+  }
+
+  private static Optional<String> tokenInFile(
+      LocalResponse local, String challenge, InetSocketAddress replica) {
+    List<String> proofs = List.of(local.proof(), local.sudoProof().orElse(""));
     return local.tokenFiles().stream()
         .flatMap(file -> tryReadToken(Path.of(file)).stream())
-        .filter(token -> Credentials.proof(token, challenge, replica).equals(local.proof()))
+        .filter(token -> proofs.contains(Credentials.proof(token, challenge, replica)))
         .findFirst();
   }
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 
 /** Writes HTTP requests to the audit log. Thread-safe. */
@@ -32,6 +33,7 @@ public final class Auditor {
 
   private final AuditLog log;
   private final ReplicaId local;
+  private final BiFunction<Context, byte[], byte[]> withoutSecrets;
 
   /** The captures that were recorded lately, each as the name of the token and the switch. */
   private final Cache<String, Boolean> captures =
@@ -40,7 +42,14 @@ public final class Auditor {
   private long minute;
   private int refusals;
 
-  public Auditor(AuditLog log, ReplicaId local) {
+  /**
+   * Creates the auditor of a replica.
+   *
+   * @param withoutSecrets returns what may be recorded of a request's body
+   */
+  public Auditor(
+      AuditLog log, ReplicaId local, BiFunction<Context, byte[], byte[]> withoutSecrets) {
+    this.withoutSecrets = withoutSecrets;
     this.log = log;
     this.local = local;
   }
@@ -73,7 +82,10 @@ public final class Auditor {
     String query = context.queryString() == null ? "" : "?" + context.queryString();
     String path =
         Ascii.truncate(context.path() + query, QUOTED_BYTES / (caller.isPresent() ? 1 : 10), "...");
-    Optional<String> quoted = quote(String.valueOf(context.contentType()), body);
+    Optional<String> quoted =
+        quote(
+            String.valueOf(context.contentType()),
+            body.length == 0 ? body : withoutSecrets.apply(context, body));
     return status ->
         log.append(
             new AuditEntry(

@@ -30,8 +30,16 @@ public final class Authenticator {
   /** After this time without a leader, a token may have been revoked without our knowledge. */
   private static final Duration MAX_TOKEN_AGE = Duration.ofSeconds(5);
 
-  /** The lowest role that may use a route. */
-  public record MinimumRole(Role role) implements RouteRole {}
+  /**
+   * The lowest role that may use a route. The other components are those of {@link
+   * io.vantage.server.api.schema.Route}.
+   */
+  public record MinimumRole(Role role, boolean installsCode, boolean monitorsOutages)
+      implements RouteRole {
+    public MinimumRole(Role role) {
+      this(role, false, false);
+    }
+  }
 
   private final Tokens tokens;
   private final Auditor audit;
@@ -57,16 +65,16 @@ public final class Authenticator {
       }
     });
     routes.wsBeforeUpgrade(context -> {
-      authorize(context, Role.OPERATOR);
+      authorize(context, new MinimumRole(Role.OPERATOR));
       audit.begin(context, new byte[0]).accept(HttpStatus.SWITCHING_PROTOCOLS.getCode());
     });
   }
 
-  private static Role minimumRole(Context context) {
+  private static MinimumRole minimumRole(Context context) {
     return context.routeRoles().stream()
-        .map(role -> ((MinimumRole) role).role)
+        .map(MinimumRole.class::cast)
         .findFirst()
-        .orElse(Role.ADMINISTRATOR);
+        .orElse(new MinimumRole(Role.ADMINISTRATOR));
   }
 
   /**
@@ -97,7 +105,8 @@ public final class Authenticator {
     }
   }
 
-  private void authorize(Context context, Role minimumRole) {
+  private void authorize(Context context, MinimumRole route) {
+    Role minimumRole = route.role;
     if (minimumRole == Role.ANYONE) {
       return;
     }
@@ -110,29 +119,46 @@ public final class Authenticator {
         throw ApiException.forbidden(
             "this needs the role %s, but the token %s has the role %s"
                 .formatted(minimumRole, token.name(), token.role()));
-      } else if (!isTrustedAs(minimumRole, token)) {
+      } else if (route.installsCode) {
+        requireMayInstallCode(token);
+      }
+      if (!isTrusted(token, route)) {
         throw ApiException.unavailable(
-            "%s has no leader, so it cannot know whether this token was revoked. Until then, the token can only read. Use another replica, or the administrator's token"
+            "%s has no leader, so it cannot know whether this token was revoked. Use another replica, or the administrator's token"
                 .formatted(cluster.local()));
       }
       DirectConnector.clientOf(context)
           .admit(
-              token.name(),
-              () -> tokens.find(token.hash()).isPresent() && isTrustedAs(minimumRole, token));
+              token.name(), () -> tokens.find(token.hash()).isPresent() && isTrusted(token, route));
     } catch (ApiException error) {
       audit.refused(context, error.status());
       throw error;
     }
   }
 
-  private boolean isTrustedAs(Role role, Token token) {
-    return role == Role.VIEWER
-        || worksWithoutLeader(token)
-        || cluster.partition(PartitionId.SYSTEM).age().compareTo(MAX_TOKEN_AGE) < 0;
+  /** Refuses a token that must not make this replica run code, by any means. */
+  public void requireMayInstallCode(Token token) {
+    if (!tokens.mayInstallCode(token)) {
+      throw ApiException.forbidden(
+          "the controller was started with sudo, so this would let you run code as root. Repeat the command with sudo");
+    }
+  }
+
+  /**
+   * Returns whether a token counts although this replica may have missed its revocation. A login of
+   * the administrator's own token can still read, so that the web UI shows the outage.
+   */
+  private boolean isTrusted(Token token, MinimumRole route) {
+    return worksWithoutLeader(token)
+        || route.monitorsOutages
+        || cluster.partition(PartitionId.SYSTEM).age().compareTo(MAX_TOKEN_AGE) < 0
+        || (route.role == Role.VIEWER && tokens.comesFromFile(token));
   }
 
   private static boolean worksWithoutLeader(Token token) {
-    return token.kind() == TokenKind.FILE || token.kind() == TokenKind.APP;
+    return token.kind() == TokenKind.FILE
+        || token.kind() == TokenKind.APP
+        || token.kind() == TokenKind.SUDO;
   }
 
   /** Validates the token of a request, and stores it as the {@link #caller} of the request. */
@@ -142,15 +168,18 @@ public final class Authenticator {
       throw ApiException.unauthorized(
           "this needs the header 'Authorization: Bearer TOKEN'. 'vantage token' prints a token");
     }
-    Optional<Token> found = tokens.find(Tokens.hash(header.substring(SCHEME.length()).strip()));
+    Token token = require(tokens.find(Tokens.hash(header.substring(SCHEME.length()).strip())));
+    context.attribute(CALLER, token);
+    return token;
+  }
+
+  /** Returns a token that this replica has found, or throws the reason why it cannot be used. */
+  public Token require(Optional<Token> found) {
     if (found.filter(Authenticator::worksWithoutLeader).isEmpty() && !cluster.isOperational()) {
       throw ApiException.unavailable(
           "this replica admits only the administrator's token until it is up to date");
     }
-    Token token =
-        found.orElseThrow(
-            () -> ApiException.unauthorized("the token is unknown, revoked or expired"));
-    context.attribute(CALLER, token);
-    return token;
+    return found.orElseThrow(
+        () -> ApiException.unauthorized("the token is unknown, revoked or expired"));
   }
 }

@@ -127,6 +127,8 @@ public final class HttpServer implements AutoCloseable {
         && !isOwnName.test(name)) {
       throw ApiException.forbidden(
           "the host name " + name + " is neither a replica's nor in http.names");
+    } else if (context.path().equals(Operation.PREFIX + "proof")) {
+      context.header("Access-Control-Allow-Origin", "*"); // The pages of other replicas ask for it.
     } else if (origin != null && isTrustedOrigin.test(origin)) {
       context.header("Access-Control-Allow-Origin", origin);
     } else if (origin != null && !origin.replaceFirst("^https?://", "").equals(context.host())) {

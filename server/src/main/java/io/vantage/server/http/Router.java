@@ -124,7 +124,9 @@ public final class Router {
         operation.with(Freshness.class);
       }
       Handler handler = context -> receive(binder, context);
-      var role = new Authenticator.MinimumRole(operation.role);
+      var role =
+          new Authenticator.MinimumRole(
+              operation.role, operation.route.installsCode(), operation.route.monitorsOutages());
       // Users of ONOS know switches as devices.
       for (String path :
           ImmutableSet.of(operation.path, operation.path.replace("/switches", "/devices"))) {

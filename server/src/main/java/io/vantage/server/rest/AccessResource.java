@@ -11,6 +11,7 @@ import io.vantage.server.admin.ClusterHealth;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.TokenKind;
 import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.schema.Role;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.http.Authenticator;
 import io.vantage.server.http.HttpServer;
@@ -55,6 +56,9 @@ record AccessResource(
 
   @Override
   public NewTokenResponse createToken(TokenRequest token) {
+    if (token.role() == Role.ADMINISTRATOR) {
+      authenticator.requireMayInstallCode(caller());
+    }
     return created(
         tokens()
             .issue(
@@ -82,7 +86,8 @@ record AccessResource(
   private List<String> whereNotRevoked() {
     return health.behind(PartitionId.SYSTEM).stream()
         .map(id ->
-            id + " has not applied the revocation. Until it does, the token can still read there")
+            id
+                + " has not applied the revocation. It refuses the token once it has been without a leader for five seconds")
         .toList();
   }
 
@@ -132,7 +137,25 @@ record AccessResource(
         settings.dataDirectory().toString(),
         cluster.members(),
         identity.tokenFiles().stream().map(Path::toString).toList(),
-        Credentials.proof(identity.token(), challenge, address));
+        Credentials.proof(identity.token(), challenge, address),
+        identity
+            .sudoUser()
+            .map(user ->
+                Credentials.proof(
+                    Tokens.secretOfSudoUser(user, identity.token()), challenge, address)));
+  }
+
+  /**
+   * Only with TLS can the name that the client has used be trusted, because it has checked that.
+   */
+  @Override
+  public ProofResponse getProof(String id, String challenge) {
+    Token token = authenticator.require(tokens().findById(id));
+    String url =
+        http.req().isSecure()
+            ? "https://" + http.host()
+            : Credentials.urlOf(HttpServer.loopbackAddress(http).orElseThrow());
+    return new ProofResponse(url, Tokens.proof(token.hash(), challenge, url));
   }
 
   @Override

@@ -33,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the operations on apps, for one request. */
 record AppResource(
-    AppControl apps, AppLogs logs, SwitchAccess access, SettingNames names, boolean hidesSecrets)
+    AppControl apps, AppLogs logs, SwitchAccess access, SettingNames names, Secrets secrets)
     implements AppApi {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
@@ -66,9 +66,17 @@ record AppResource(
                                 ? AppOnReplica.missing(AppOnReplica.State.FAILED, "it has crashed")
                                 : replica.of(name)),
                     app.run()
-                        ? apps.settings(name).map(StoredSettings::warnings).orElse(List.of())
+                        ? apps.settings(name).map(this::visibleWarnings).orElse(List.of())
                         : List.of())));
     return responses;
+  }
+
+  /** A warning may quote any value of the settings. */
+  private List<String> visibleWarnings(StoredSettings settings) {
+    List<String> warnings = settings.warnings();
+    return warnings.isEmpty() || !secrets.areAmong(settings.app(), settings.get())
+        ? warnings
+        : List.of("the settings have a problem, which only an operator can see");
   }
 
   private Map<String, DesiredApp> localAndRemote() {
@@ -124,8 +132,7 @@ record AppResource(
 
   @Override
   public JsonNode getSettingsOfApp(String app) {
-    JsonNode settings = settingsOf(app).get();
-    return hidesSecrets ? Secrets.hide(settings) : settings;
+    return secrets.hide(app, settingsOf(app).get());
   }
 
   @Override

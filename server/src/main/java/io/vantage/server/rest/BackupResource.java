@@ -19,11 +19,7 @@ import java.util.List;
  * @param limit limits how many of them run at once, because each holds the whole state in memory
  */
 record BackupResource(
-    Backups backups,
-    Exports exports,
-    Administration admin,
-    ConcurrencyLimit limit,
-    boolean hidesSecrets)
+    Backups backups, Exports exports, Administration admin, ConcurrencyLimit limit, Secrets secrets)
     implements BackupApi {
   static final int MAX_RUNNING = 2;
 
@@ -48,12 +44,13 @@ record BackupResource(
   @Override
   public RawResponse exportState(ExportFormat format, boolean stale) {
     // An export without the secrets would erase them when it is imported.
-    if (hidesSecrets
-        && admin.state.view().configuration().entrySet().stream()
-            .anyMatch(entry ->
-                !Secrets.hide(entry.getKey(), entry.getValue()).equals(entry.getValue()))) {
+    if (admin.state.view().configuration().entrySet().stream()
+        .anyMatch(entry ->
+            !secrets
+                .hideInConfiguration(entry.getKey(), entry.getValue())
+                .equals(entry.getValue()))) {
       throw ApiException.forbidden(
-          "an app has secret settings, so an export needs the role operator");
+          "an app has settings that are not public, so an export needs the role operator");
     }
     return limit.call(() ->
         new RawResponse("application/" + Types.jsonName(format), exports.write(format, stale)));

@@ -37,7 +37,7 @@ record ConfigurationResource(
     SeerControl seer,
     AppControl apps,
     Predicate<String> isInternal,
-    boolean hidesSecrets)
+    Secrets secrets)
     implements ConfigurationApi {
 
   @Override
@@ -46,12 +46,8 @@ record ConfigurationResource(
         .filter(entry -> !isInternal.test(entry.getKey()))
         .map(entry ->
             new ConfigurationResponse(
-                entry.getKey(), visibleValue(entry.getKey(), entry.getValue())))
+                entry.getKey(), secrets.hideInConfiguration(entry.getKey(), entry.getValue())))
         .toList();
-  }
-
-  private String visibleValue(String key, String value) {
-    return hidesSecrets ? Secrets.hide(key, value) : value;
   }
 
   @Override

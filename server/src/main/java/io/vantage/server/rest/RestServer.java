@@ -48,6 +48,7 @@ import io.vantage.server.api.rules.MeterApi;
 import io.vantage.server.api.schema.Document;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.Secrets;
 import io.vantage.server.backup.Backups;
 import io.vantage.server.backup.Exports;
 import io.vantage.server.config.ReplicaSettings;
@@ -137,8 +138,10 @@ public final class RestServer implements AutoCloseable {
     ReplicatedState state = admin.state;
     Cluster cluster = state.cluster();
     AppControl apps = admin.apps;
-    Auditor auditor = new Auditor(admin.auditLog, cluster.local());
-    Tokens tokens = new Tokens(state.network(), identity::token, Clock.systemUTC());
+    Auditor auditor =
+        new Auditor(admin.auditLog, cluster.local(), new AuditedBodies(Secrets.of(apps))::of);
+    Tokens tokens =
+        new Tokens(state.network(), identity::token, identity.sudoUser(), Clock.systemUTC());
     Authenticator authenticator = new Authenticator(tokens, auditor, cluster);
     authenticator.register(routes);
     WebUi.register(routes, new Authenticator.MinimumRole(Role.ANYONE));
@@ -203,7 +206,7 @@ public final class RestServer implements AutoCloseable {
     router.addPerRequest(
         "apps",
         AppApi.class,
-        http -> new AppResource(apps, admin.appLogs, admin.access, settingNames, isViewer(http)));
+        http -> new AppResource(apps, admin.appLogs, admin.access, settingNames, secretsFor(http)));
     router.addUntyped(AppRequests.PATH, new AppRequests(apps)::serve);
     router.add("maps", AppMapApi.class, new AppMapResource(admin.appMaps));
   }
@@ -220,7 +223,8 @@ public final class RestServer implements AutoCloseable {
         "configuration",
         ConfigurationApi.class,
         http ->
-            new ConfigurationResource(state, admin.seer, admin.apps, isHiddenKey, isViewer(http)));
+            new ConfigurationResource(
+                state, admin.seer, admin.apps, isHiddenKey, secretsFor(http)));
     Exports exports = new Exports(backups, admin.seer);
     ConcurrencyLimit backupLimit =
         ConcurrencyLimit.of(
@@ -229,11 +233,14 @@ public final class RestServer implements AutoCloseable {
     router.addPerRequest(
         "backup",
         BackupApi.class,
-        http -> new BackupResource(backups, exports, admin, backupLimit, isViewer(http)));
+        http -> new BackupResource(backups, exports, admin, backupLimit, secretsFor(http)));
   }
 
-  private static boolean isViewer(Context http) {
-    return !Authenticator.caller(http).orElseThrow().role().includes(Role.OPERATOR);
+  /** Returns what the caller of a request must not see. */
+  private Secrets secretsFor(Context http) {
+    return Authenticator.caller(http).orElseThrow().role().includes(Role.OPERATOR)
+        ? Secrets.NONE
+        : Secrets.of(admin.apps);
   }
 
   private HealthResponse reportHealth(Context http) {

@@ -27,10 +27,8 @@ import java.util.stream.Stream;
  * A directory with the credentials of a cluster. It contains {@code ca.crt}, {@code admin.token},
  * and a {@code NAME.crt} and {@code NAME.key} for each replica and switch. A directory in which
  * certificates are issued also contains {@code ca.key}.
- *
- * @param tokenName the name of the token file, without its extension
  */
-public record Credentials(Path directory, String tokenName) {
+public record Credentials(Path directory) {
   /** The name of the certificate authority's files. */
   public static final String AUTHORITY = "ca";
 
@@ -38,10 +36,6 @@ public record Credentials(Path directory, String tokenName) {
   public static final Duration RENEWAL_PERIOD = Duration.ofDays(30);
 
   private static final Pattern TOKEN = Pattern.compile("[\\w.~+/=-]{32,200}");
-
-  public Credentials(Path directory) {
-    this(directory, "admin");
-  }
 
   public Path certificate(String name) {
     return directory.resolve(name + ".crt");
@@ -52,7 +46,7 @@ public record Credentials(Path directory, String tokenName) {
   }
 
   public Path tokenFile() {
-    return directory.resolve(tokenName + ".token");
+    return directory.resolve("admin.token");
   }
 
   /** Returns whether certificates can be issued here. */
@@ -103,6 +97,11 @@ public record Credentials(Path directory, String tokenName) {
     return Hashing.hmacSha256(token.getBytes(StandardCharsets.US_ASCII))
         .hashString(challenge + " " + address + " " + replica.getPort(), StandardCharsets.UTF_8)
         .toString();
+  }
+
+  /** Returns the URL of plain HTTP that a {@linkplain Tokens#proof proof} has for an address. */
+  public static String urlOf(InetSocketAddress replica) {
+    return "http://" + InetAddresses.toUriString(replica.getAddress()) + ":" + replica.getPort();
   }
 
   /** Returns the sorted names of all certificates in the directory. */

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class Identity {
   private static final Logger LOG = LoggerFactory.getLogger(Identity.class);
   private static final Optional<String> SUDO_USER = LocalCluster.sudoUser();
-  private static final Path SUDO_COPIES = Path.of("/run/vantage");
+  private static final Path SUDO_TOKENS = Path.of("/run/vantage");
 
   /**
    * The key material for TLS.
@@ -57,7 +57,7 @@ public final class Identity {
   private final Reloading<String> token;
   private final List<Consumer<Keys>> listeners = new CopyOnWriteArrayList<>();
   private final WarningLimiter dailyWarnings = new WarningLimiter(LOG, 1, Duration.ofDays(1));
-  private volatile Optional<Path> sudoCopy = Optional.empty();
+  private volatile Optional<Path> sudoTokenFile = Optional.empty();
 
   /**
    * Reads the credentials. For a cluster that runs only on this machine, missing files are created
@@ -85,7 +85,7 @@ public final class Identity {
         LOG.warn("every user may read {}. Protect it with 'chmod o-r {}'", secret, secret);
       }
     }
-    copyForSudoUser();
+    writeTokenOfSudoUser();
   }
 
   private static Credentials credentialsOf(ReplicaSettings settings) throws IOException {
@@ -94,15 +94,8 @@ public final class Identity {
           "replicas on several machines need certificates: put ca.crt, admin.token, %s.crt and %1$s.key from 'vantage cluster init' beside the configuration file"
               .formatted(settings.replica()));
     }
-    // Each sudo user gets a separate token. The user keeps a copy of it permanently, so it must
-    // not be valid for clusters that other users start.
-    return settings
-        .credentials()
-        .map(Credentials::new)
-        .orElseGet(() ->
-            new Credentials(
-                LocalCluster.credentials(settings.dataDirectory()),
-                SUDO_USER.map("sudo-"::concat).orElse("admin")));
+    return new Credentials(
+        settings.credentials().orElseGet(() -> LocalCluster.credentials(settings.dataDirectory())));
   }
 
   private Keys load() throws IOException {
@@ -185,24 +178,25 @@ public final class Identity {
   }
 
   /**
-   * Copies the token for the user who started a local replica with sudo, as Mininet requires. That
-   * user can then run commands without sudo.
+   * Writes a token for the user who started a local replica with sudo, as Mininet requires. That
+   * user can then run commands without sudo, except those that would run code as root.
    */
-  private void copyForSudoUser() {
-    if (SUDO_USER.isEmpty() || settings.credentials().isPresent()) {
+  private void writeTokenOfSudoUser() {
+    if (sudoUser().isEmpty()) {
       return;
     }
-    String user = SUDO_USER.get();
-    Path copy = SUDO_COPIES.resolve(user + "-" + Tokens.hash(token()).substring(0, 8) + ".token");
+    String user = sudoUser().get();
+    String secret = Tokens.secretOfSudoUser(user, token());
+    Path file = SUDO_TOKENS.resolve(user + "-" + Tokens.hash(secret).substring(0, 8) + ".token");
     try {
-      Files.createDirectories(SUDO_COPIES);
-      Files.setPosixFilePermissions(SUDO_COPIES, PosixFilePermissions.fromString("rwxr-xr-x"));
-      PrivateFiles.write(copy, token() + "\n");
-      var users = copy.getFileSystem().getUserPrincipalLookupService();
-      Files.setOwner(copy, users.lookupPrincipalByName(user));
-      sudoCopy = Optional.of(copy);
+      Files.createDirectories(SUDO_TOKENS);
+      Files.setPosixFilePermissions(SUDO_TOKENS, PosixFilePermissions.fromString("rwxr-xr-x"));
+      PrivateFiles.write(file, secret + "\n");
+      var users = file.getFileSystem().getUserPrincipalLookupService();
+      Files.setOwner(file, users.lookupPrincipalByName(user));
+      sudoTokenFile = Optional.of(file);
     } catch (IOException e) {
-      LOG.warn("commands need sudo, since {} cannot be written: {}", copy, e.toString());
+      LOG.warn("commands need sudo, since {} cannot be written: {}", file, e.toString());
     }
   }
 
@@ -227,7 +221,7 @@ public final class Identity {
           own.getNotAfter().toInstant());
     }
     if (token.refresh()) {
-      copyForSudoUser();
+      writeTokenOfSudoUser();
     }
   }
 
@@ -245,17 +239,22 @@ public final class Identity {
     listeners.add(listener);
   }
 
+  /** Returns the user who has started this replica with sudo, unless it has its own credentials. */
+  public Optional<String> sudoUser() {
+    return SUDO_USER.filter(user -> settings.credentials().isEmpty());
+  }
+
   /** Returns the administrator's token. */
   public String token() {
     return token.get();
   }
 
   /**
-   * Returns the files that contain the administrator's token. Local commands read the first one
-   * that they have permission for.
+   * Returns the files with the tokens of the administrator and of the user of sudo. Local commands
+   * read the first one that they have permission for.
    */
   public List<Path> tokenFiles() {
-    return Stream.concat(Stream.of(files.tokenFile()), sudoCopy.stream()).toList();
+    return Stream.concat(Stream.of(files.tokenFile()), sudoTokenFile.stream()).toList();
   }
 
   /** Returns the file with the trusted CA certificates. */

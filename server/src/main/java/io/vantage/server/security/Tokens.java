@@ -1,5 +1,6 @@
 package io.vantage.server.security;
 
+import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
 import io.vantage.concurrent.Async;
 import io.vantage.network.CommandRejectedException;
@@ -33,8 +34,10 @@ import java.util.stream.Stream;
  * has applied the change.
  *
  * @param administrator returns the administrator's token
+ * @param sudoUser the user who has started this replica with sudo
  */
-public record Tokens(Network network, Supplier<String> administrator, Clock clock) {
+public record Tokens(
+    Network network, Supplier<String> administrator, Optional<String> sudoUser, Clock clock) {
   /** The prefix of the configuration key of each token. The hash of the token follows it. */
   public static final String KEY_PREFIX = "vantage.token.";
 
@@ -66,7 +69,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
         .or(() ->
             Optional.ofNullable(network.view().configuration().get(KEY_PREFIX + hash))
                 .flatMap(text -> Token.parse(hash, text)))
-        .or(() -> appTokens().filter(token -> token.hash().equals(hash)).findAny())
+        .or(() -> derived().filter(token -> token.hash().equals(hash)).findAny())
         .filter(this::isValid);
   }
 
@@ -75,22 +78,72 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
    * needs no commit to start. It is valid until the app is removed.
    */
   public static String secretOfApp(String app, String administrator) {
-    return Hashing.hmacSha256(administrator.getBytes(StandardCharsets.UTF_8))
-        .hashString("app " + app, StandardCharsets.UTF_8)
+    return hmac(administrator, "app " + app);
+  }
+
+  /** Returns the secret of a {@link TokenKind#SUDO} token. */
+  public static String secretOfSudoUser(String user, String administrator) {
+    return hmac(administrator, "sudo " + user);
+  }
+
+  private static String hmac(String key, String text) {
+    return Hashing.hmacSha256(key.getBytes(StandardCharsets.UTF_8))
+        .hashString(text, StandardCharsets.UTF_8)
         .toString();
   }
 
-  private Stream<Token> appTokens() {
-    return network.view().configuration().keySet().stream()
-        .flatMap(key -> DesiredApp.appOf(key).stream())
-        .map(app ->
-            new Token(
-                hash(secretOfApp(app, administrator.get())),
-                "app:" + app,
-                Role.OPERATOR,
-                TokenKind.APP,
-                Optional.empty(),
-                Optional.empty()));
+  /** Returns the ID by which a client can name a token to a program that it does not trust yet. */
+  public static String idOf(String hash) {
+    return hash(hash);
+  }
+
+  /** Returns the valid token with an {@linkplain #idOf ID}. */
+  public Optional<Token> findById(String id) {
+    return Streams.concat(Stream.of(administratorToken()), stored(), derived())
+        .filter(token -> idOf(token.hash()).equals(id) && isValid(token))
+        .findAny();
+  }
+
+  /**
+   * Returns the proof that the replica at a URL knows the hash of a token. It includes the URL, so
+   * that a program at another address cannot pass the challenge on to a replica.
+   */
+  public static String proof(String hash, String challenge, String url) {
+    return hmac(hash, challenge + " " + url);
+  }
+
+  /**
+   * Returns whether a token may give this replica code to run. If the replica was started with
+   * sudo, the code would run as root. So no token may do that which the programs of that user can
+   * read without sudo, from a file or from a browser.
+   */
+  public boolean mayInstallCode(Token token) {
+    return sudoUser.isEmpty() || token.kind() == TokenKind.FILE || token.kind() == TokenKind.ISSUED;
+  }
+
+  /** Returns whether a token comes from the file of this replica, or is a login of such a token. */
+  public boolean comesFromFile(Token token) {
+    return token.maker().flatMap(this::find).orElse(token).kind() != TokenKind.ISSUED;
+  }
+
+  private Stream<Token> derived() {
+    String key = administrator.get();
+    return Stream.concat(
+        sudoUser.stream()
+            .map(user ->
+                unstored(
+                    secretOfSudoUser(user, key),
+                    "sudo:" + user,
+                    Role.ADMINISTRATOR,
+                    TokenKind.SUDO)),
+        network.view().configuration().keySet().stream()
+            .flatMap(each -> DesiredApp.appOf(each).stream())
+            .map(app ->
+                unstored(secretOfApp(app, key), "app:" + app, Role.OPERATOR, TokenKind.APP)));
+  }
+
+  private static Token unstored(String secret, String name, Role role, TokenKind kind) {
+    return new Token(hash(secret), name, role, kind, Optional.empty(), Optional.empty());
   }
 
   private boolean isValid(Token token) {
@@ -99,13 +152,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
   }
 
   private Token administratorToken() {
-    return new Token(
-        hash(administrator.get()),
-        ADMIN,
-        Role.ADMINISTRATOR,
-        TokenKind.FILE,
-        Optional.empty(),
-        Optional.empty());
+    return unstored(administrator.get(), ADMIN, Role.ADMINISTRATOR, TokenKind.FILE);
   }
 
   /** Returns all valid tokens, by name. */

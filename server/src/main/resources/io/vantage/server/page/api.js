@@ -1,5 +1,7 @@
 // Sends API requests to the replica that served the web UI.
 
+import { NoProofError, provenUrl, withAddress } from "./proof.js";
+
 const API = "/api/v1/";
 
 /** The field names with which the API refers to the whole input. They mean nothing to the user. */
@@ -26,15 +28,41 @@ const TOKEN = "vantage-token";
 export const token = () => localStorage.getItem(TOKEN) ?? "";
 export const setToken = value => localStorage.setItem(TOKEN, value);
 
+/** The URL that this page's replica states in its proofs. Behind a tunnel, it is not that of the page. */
+let ownUrl = withAddress(location.origin);
+/** Whether a connection has broken, so that another program may have taken the replica's address. */
+let needsProof = false;
+
+/** Learns how this page's replica can be recognized later. With HTTPS, its certificate does that. */
+export async function rememberReplica() {
+  if (location.protocol === "http:") ownUrl = await provenUrl(location.origin, token()).catch(() => ownUrl);
+}
+
+function distrust(failure) {
+  needsProof = location.protocol === "http:" && isSecureContext;
+  if (failure) throw failure;
+}
+
+async function requireOwnReplica() {
+  try {
+    if ((await provenUrl(location.origin, token())) !== ownUrl) throw new NoProofError(location.origin);
+    needsProof = false;
+  } catch (failure) {
+    if (failure.isRefused) dispatchEvent(new Event("unauthorized"));
+    throw failure;
+  }
+}
+
 /**
  * Returns the response. Dispatches the event "unauthorized" on the window if the token is not valid, and "stale" with
  * the age in seconds if the replica has lost its leader.
  */
 export async function request(path, options, deadlineMillis) {
+  if (needsProof && !options.headers?.Authorization) await requireOwnReplica();
   const sent = token();
   const headers = { Authorization: `Bearer ${sent}`, ...options.headers };
   const signal = options.signal ?? AbortSignal.timeout(deadlineMillis);
-  const response = await fetch(API + path, { ...options, headers, signal, cache: "no-store" });
+  const response = await fetch(API + path, { ...options, headers, signal, cache: "no-store" }).catch(distrust);
   if (response.status === 401 && sent === token()) dispatchEvent(new Event("unauthorized"));
   if (!response.ok) {
     throw new ApiError(response.status, await response.json().catch(() => ({})));
@@ -60,11 +88,12 @@ export async function readText(path, deadlineMillis = 8000) {
 export async function follow(path, signal, onEvent) {
   const reader = (await request(path, { signal })).body.pipeThrough(new TextDecoderStream()).getReader();
   onEvent("open");
-  for (let rest = "", part; !(part = await reader.read()).done;) {
+  for (let rest = "", part; !(part = await reader.read().catch(distrust)).done;) {
     const lines = (rest + part.value).split("\n");
     rest = lines.pop();
     lines.filter(line => line.startsWith("event: ")).forEach(line => onEvent(line.slice("event: ".length)));
   }
+  distrust();
 }
 
 export async function change(method, path, body) {

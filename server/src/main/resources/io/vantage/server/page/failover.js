@@ -1,13 +1,16 @@
 // Fails over to the web UI of another replica when this replica stops responding.
 
-const PROBE_MILLIS = 1500;
+import { token } from "./api.js";
+import { NoProofError, provenUrl, withAddress } from "./proof.js";
+
 const MAX_BACKOFF_MILLIS = 5000;
 /** If the page of the other replica has not arrived after this time, that replica has stopped too. */
 const NAVIGATION_MILLIS = 10000;
 
-/** Returns the URL if a replica answers there. Does not read the response, which CORS would forbid. */
-async function probe(url) {
-  await fetch(`${url}/health`, { mode: "no-cors", cache: "no-store", signal: AbortSignal.timeout(PROBE_MILLIS) });
+/** Returns the URL if a replica of this cluster answers there. Only such a replica may get the login. */
+async function probe(given) {
+  const url = withAddress(given);
+  if (new URL(await provenUrl(url, token())).origin !== new URL(url).origin) throw new NoProofError(url);
   return url;
 }
 

@@ -1,6 +1,6 @@
 // Logs the user in with a link from the command line, with a token passed on after a failover, or with a form.
 
-import { ApiError, change, read, request, setToken, token } from "./api.js";
+import { ApiError, change, read, rememberReplica, request, setToken, token } from "./api.js";
 import { byId } from "./dom.js";
 
 function ask(problem = "") {
@@ -47,7 +47,7 @@ async function showSession() {
     byId("log-out").title = `${name}, ${role}`;
     document.body.dataset.role = role;
   } catch (failure) {
-    if (failure.status === 401) return false;
+    if (failure.status === 401 || failure.isRefused) return false;
     setTimeout(showSession, 2000);
   }
   return true;
@@ -69,6 +69,7 @@ export async function logIn(address) {
     ask(failure ? (failure.status === 401 ? "this link has been used, or has expired" : failure.message) : "");
     return false;
   }
+  rememberReplica();
   addEventListener("unauthorized", () => byId("login").open || ask("the login has ended"));
   return true;
 }

@@ -51,7 +51,14 @@ class AccessTest {
 
   /** Pinned here, so that a new or changed operation cannot become public unnoticed. */
   private static final Set<String> FOR_ANYONE =
-      Set.of("getHealth", "getHealthOfApi", "getDocs", "getOpenApi", "getLocal", "createSession");
+      Set.of(
+          "getHealth",
+          "getHealthOfApi",
+          "getDocs",
+          "getOpenApi",
+          "getLocal",
+          "getProof",
+          "createSession");
 
   private static final Set<String> CHANGES_FOR_VIEWERS =
       Set.of("testPolicy", "createLogin", "endSession");
@@ -90,6 +97,10 @@ class AccessTest {
         method, path, "", Map.of("Authorization", token.isEmpty() ? "" : "Bearer " + token));
   }
 
+  private String session(String token) {
+    return send(link(token), "POST", "/api/v1/session").body().path("token").asString();
+  }
+
   private String link(String token) {
     return send(token, "POST", "/api/v1/logins")
         .body()
@@ -99,15 +110,21 @@ class AccessTest {
   }
 
   @Test
-  void shouldLetIssuedTokensOnlyReadAfterFiveSecondsWithoutALeader() {
+  void shouldRefuseIssuedTokensAndTheirLoginsAfterFiveSecondsWithoutALeader() {
     String operator = token("ann", "operator", "");
+    String login = session(operator);
+    String loginOfAdministrator = session(api.authorization().replace("Bearer ", ""));
     api.cluster.setAge(Duration.ofSeconds(4));
     assertThat(send(operator, "GET", "/api/v1/capture").status()).isEqualTo(200);
 
     api.cluster.setAge(Duration.ofSeconds(5));
 
     assertThat(send(operator, "GET", "/api/v1/capture").status()).isEqualTo(503);
-    assertThat(send(operator, "GET", "/api/v1/switches").status()).isEqualTo(200);
+    assertThat(send(operator, "GET", "/api/v1/switches").status()).isEqualTo(503);
+    assertThat(send(login, "GET", "/api/v1/events").status()).isEqualTo(503);
+    assertThat(send(operator, "HEAD", "/metrics").status()).isEqualTo(200);
+    assertThat(send(loginOfAdministrator, "GET", "/api/v1/switches").status()).isEqualTo(200);
+    assertThat(send(loginOfAdministrator, "GET", "/api/v1/capture").status()).isEqualTo(503);
     assertThat(api.send("GET", "/api/v1/capture", "").status()).isEqualTo(200);
   }
 
@@ -263,6 +280,7 @@ class AccessTest {
             new Tokens(
                 api.network,
                 () -> "admin",
+                Optional.empty(),
                 Clock.fixed(start.plusSeconds(seconds), ZoneOffset.UTC));
     Token token =
         after
@@ -401,5 +419,31 @@ class AccessTest {
       assertThat(ClientCredentials.token("http://127.0.0.1:" + impostor.port(), TIMEOUT)).isEmpty();
       assertThat(ClientCredentials.token(api.url(), TIMEOUT)).isPresent();
     }
+  }
+
+  @Test
+  void shouldBindTheProofForATokenToItsOwnAddressWhateverTheRequestClaims() {
+    String hash = Tokens.hash(token("ann", "viewer", ""));
+    String path = "/api/v1/proof?challenge=x&id=";
+    Map<String, String> fromAnotherPage =
+        Map.of("Authorization", "", "Origin", "http://127.0.0.2:8181");
+
+    Answer known = api.send("GET", path + Tokens.idOf(hash), "", fromAnotherPage);
+
+    assertThat(known.body().path("proof").asString()).isEqualTo(Tokens.proof(hash, "x", api.url()));
+    assertThat(send("", "GET", path + Tokens.idOf(Tokens.hash("other"))).status()).isEqualTo(401);
+  }
+
+  @Test
+  void shouldLetNoTokenOfTheUserOfSudoInstallCode() {
+    Tokens tokens = new Tokens(api.network, () -> "admin", Optional.of("ann"), Clock.systemUTC());
+    Token administrator = tokens.find(Tokens.hash("admin")).orElseThrow();
+    Token user = tokens.find(Tokens.hash(Tokens.secretOfSudoUser("ann", "admin"))).orElseThrow();
+    Token inBrowser = tokens.session(tokens.link(administrator).join().token()).join().token();
+
+    assertThat(List.of(administrator, user, inBrowser))
+        .filteredOn(tokens::mayInstallCode)
+        .containsExactly(administrator);
+    assertThat(tokens.find(Tokens.hash(Tokens.secretOfSudoUser("bob", "admin")))).isEmpty();
   }
 }

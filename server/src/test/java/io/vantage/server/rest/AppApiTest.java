@@ -466,4 +466,44 @@ class AppApiTest {
                 .as(answer.toString())
                 .contains("not yet in force on " + cause));
   }
+
+  @Test
+  void shouldShowViewersAndTheAuditLogOnlyPublicSettings() {
+    String settings =
+        "record Own(@io.vantage.northbound.PublicSetting String server, %s key) {} context.configure(new Own(\"\", %s), s -> {});";
+    install(AppJars.app("mine", "1.0", settings.formatted("String", "\"\"")));
+    awaitState("mine", "running", "1.0");
+    String path = "/api/v1/apps/mine/settings";
+    api.send("PUT", path, "{\"server\": \"example\", \"key\": \"sesame\"}");
+    api.send("POST", path + "/", "{\"key\": \"sesame\"");
+    api.send("POST", "/api/v1/apps/mien/settings", "{\"key\": \"sesame\"}");
+    api.send("PUT", "/api/v1/configuration/app.mine.settings", "{\"value\": \"sesame\"}");
+    api.send(
+        "POST",
+        "/api/v1/import?dryRun=true",
+        "{\"format\": 1, \"apps\": {\"mine\": {\"settings\": {\"key\": \"sesame\"}}}}");
+    api.send("POST", "/api/v1/apps/acl/settings", "{\"rules\": [\"deny dst=10.0.0.9\"]}");
+    install(AppJars.app("mine", "2.0", settings.formatted("int", "0")));
+    awaitState("mine", "running", "2.0");
+    String token =
+        api.send("POST", "/api/v1/tokens", "{\"name\": \"ann\", \"role\": \"viewer\"}")
+            .body()
+            .path("token")
+            .asString();
+    Map<String, String> viewer = Map.of("Authorization", "Bearer " + token);
+
+    assertThat(api.send("GET", path, "", viewer).body())
+        .hasToString("{\"server\":\"example\",\"key\":\"(hidden)\"}");
+    for (String read : List.of("apps", "apps/mine/log", "configuration", "export")) {
+      assertThat(api.send("GET", "/api/v1/" + read, "", viewer).toString())
+          .as(read)
+          .doesNotContain("sesame");
+    }
+    assertThat(api.send("GET", "/api/v1/apps/acl/settings", "", viewer).toString())
+        .contains("10.0.0.9");
+    assertThat(api.get("/api/v1/apps/mine").toString()).contains("sesame");
+    assertThat(api.get("/api/v1/audit").toString())
+        .contains("example", "10.0.0.9")
+        .doesNotContain("sesame");
+  }
 }

@@ -22,6 +22,7 @@ import io.vantage.server.api.schema.Route;
 import io.vantage.server.api.schema.Tagged;
 import io.vantage.server.backup.BackupFile;
 import io.vantage.server.rest.TestApi.Answer;
+import io.vantage.server.security.Tokens;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.time.Instant;
@@ -249,6 +250,7 @@ class OpenApiTest {
       getSession           | 200 | GET    /api/v1/session
       endSession           | 200 | DELETE /api/v1/session
       getLocal             | 200 | GET    /api/v1/local?challenge=x
+      getProof             | 200 | GET    /api/v1/proof?challenge=x&id=@id
       listCertificates     | 200 | GET    /api/v1/certificates
       getAudit             | 200 | GET    /api/v1/audit?limit=500
       getDocs              | 200 | GET    /api/v1/docs
@@ -382,7 +384,9 @@ class OpenApiTest {
   /** Sends an example; {@code @NAME} as the body stands for the jar of an app, or a backup. */
   private Answer send(Example example) {
     if (!example.body.startsWith("@")) {
-      return api.send(example.method, example.path, example.body, example.headers);
+      String id = Tokens.idOf(Tokens.hash(api.authorization().replace("Bearer ", "")));
+      return api.send(
+          example.method, example.path.replace("@id", id), example.body, example.headers);
     } else if (example.body.equals("@link")) {
       String link = api.send("POST", "/api/v1/logins", "").body().path("url").asString();
       return api.send(

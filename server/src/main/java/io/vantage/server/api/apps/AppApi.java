@@ -80,6 +80,7 @@ public interface AppApi {
   @RequiresRole(Role.ADMINISTRATOR)
   @Route(
       value = "POST apps",
+      installsCode = true,
       consumes = "application/java-archive",
       maxBytes = MAX_JAR_BYTES,
       notes =

@@ -28,7 +28,8 @@ public interface AccessApi {
       @Description("What it may do.") Role role,
       @Description(
               "Where the token comes from: the file admin.token ('FILE'), an administrator"
-                  + " ('ISSUED'), a login link ('LINK'), or a browser's login ('SESSION').")
+                  + " ('ISSUED'), a login link ('LINK'), a browser's login ('SESSION'), an installed"
+                  + " app ('APP'), or a start with sudo ('SUDO').")
           TokenKind kind,
       @Description("When it expires, if it does.") Optional<Instant> expires) {}
 
@@ -65,11 +66,22 @@ public interface AccessApi {
       @Description("Process ID of the replica.") long process,
       @Description("Its data directory.") String data,
       @Description("The replicas of its cluster.") List<Replica> replicas,
-      @Description("Files with the administrator's token.") List<String> tokenFiles,
+      @Description("Files with the tokens of the administrator and of the user of sudo.")
+          List<String> tokenFiles,
       @Description(
               "Proves that the replica knows the administrator's token. It is the HMAC-SHA256"
                   + " of 'CHALLENGE ADDRESS PORT', with that token as the key. The replica's"
                   + " address and the result are in hexadecimal.")
+          String proof,
+      @Description("The same for the token of the user who has started the replica with sudo.")
+          Optional<String> sudoProof) {}
+
+  @Description("Proves that the program at an address belongs to the cluster of a token.")
+  record ProofResponse(
+      @Description("The scheme, address and port at which the replica has received the request.")
+          String url,
+      @Description(
+              "The HMAC-SHA256 of 'CHALLENGE URL', with the SHA-256 of the token as the key. Hashes are hexadecimal text.")
           String proof) {}
 
   @Description("A certificate.")
@@ -92,7 +104,8 @@ public interface AccessApi {
       @Description("HTTP method.") String method,
       @Description("Path and query.") String path,
       @Description(
-              "The first 1,000 bytes of the request's body, if it is text. If the body is not"
+              "The first 1,000 bytes of the request's body, if it is text, without secret settings."
+                  + " If the body is not"
                   + " shown completely, its SHA-256 is added.")
           Optional<String> body,
       @Description("HTTP status of the response.") int status) {}
@@ -151,6 +164,21 @@ public interface AccessApi {
           @Bounds(max = 100)
           @Default("\"\"")
           String challenge);
+
+  @RequiresRole(Role.ANYONE)
+  @Route(
+      value = "GET proof",
+      notes =
+          "Call this before you send a token to a replica over plain HTTP, because another program may"
+              + " listen at the address of a stopped replica. Check both the proof and its URL.",
+      replicated = false,
+      errors = {401, 503})
+  @Description("Proves that this replica knows a token")
+  ProofResponse getProof(
+      @Description("The SHA-256 of the token's SHA-256, both as hexadecimal text.")
+          @Bounds(max = 64)
+          String id,
+      @Description("A random text.") @Bounds(max = 100) String challenge);
 
   @Route(
       value = "GET certificates",

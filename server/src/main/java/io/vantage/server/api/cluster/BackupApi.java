@@ -77,6 +77,7 @@ public interface BackupApi {
   @RequiresRole(Role.ADMINISTRATOR)
   @Route(
       value = "POST restore",
+      installsCode = true,
       consumes = BACKUP_TYPE,
       maxBytes = MAX_BACKUP_BYTES,
       notes = "Removes everything that the backup does not have." + SAFE_TO_RETRY_NOTE)

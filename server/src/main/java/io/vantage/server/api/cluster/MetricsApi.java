@@ -7,7 +7,11 @@ import io.vantage.server.api.schema.Route;
 /** Exposes the metrics of a replica in the text format of Prometheus. */
 @Description("Metrics for Prometheus.")
 public interface MetricsApi {
-  @Route(value = "GET /metrics", produces = "text/plain", replicated = false)
+  @Route(
+      value = "GET /metrics",
+      produces = "text/plain",
+      replicated = false,
+      monitorsOutages = true)
   @Description("Returns the metrics of this replica for Prometheus")
   RawResponse getMetrics();
 }

@@ -56,6 +56,15 @@ public @interface Route {
   /** Whether a read is recorded in the audit log. Writes are always recorded. */
   boolean audited() default false;
 
+  /** Whether the request can contain code that the replicas will run. */
+  boolean installsCode() default false;
+
+  /**
+   * Whether a replica without a leader still accepts a token that may have been revoked. The
+   * response must not show the state of the network.
+   */
+  boolean monitorsOutages() default false;
+
   /** Whether the operation reads or changes the replicated state. */
   boolean replicated() default true;
 

@@ -66,10 +66,8 @@ public class ApiOptions {
   /** All requests of a command go to the same replica, so that it reads what it has written. */
   private final Supplier<ApiClient> client =
       Suppliers.memoize(() ->
-          new ApiClient(
-                  url.map(given -> List.of(baseUrl(given)))
-                      .orElseGet(() -> readyFirst(localUrls())),
-                  TIMEOUT)
+          url.map(given -> ApiClient.ofNamed(baseUrl(given), TIMEOUT))
+              .orElseGet(() -> new ApiClient(readyFirst(localUrls()), TIMEOUT))
               .reportingOldAnswers(this::warnOfOldAnswer));
 
   private final Supplier<Names> names =
