@@ -97,7 +97,7 @@ public record DhcpSettings(
     Scope scope =
         new Scope(
             line.number("vlan", 1, 4094),
-            line.set("ports", SettingLine::parsePort),
+            line.set("ports", SettingLine::parsePortRef),
             pool(
                     required.apply("subnet"),
                     required.apply("first"),

@@ -1,5 +1,7 @@
 package io.vantage.apps.dhcp;
 
+import io.vantage.network.names.PortRef;
+import io.vantage.network.topology.Topology;
 import io.vantage.model.ConnectPoint;
 import java.util.Optional;
 import java.util.Set;
@@ -10,8 +12,8 @@ import java.util.Set;
  * @param vlan their VLAN, or empty for any
  * @param ports their ports, or none for any
  */
-record Scope(Optional<Integer> vlan, Set<ConnectPoint> ports, Pool pool) {
-  boolean serves(ConnectPoint port, int clientVlan) {
-    return vlan.orElse(clientVlan) == clientVlan && (ports.isEmpty() || ports.contains(port));
+record Scope(Optional<Integer> vlan, Set<PortRef> ports, Pool pool) {
+  boolean serves(ConnectPoint port, int clientVlan, Topology topology) {
+    return vlan.orElse(clientVlan) == clientVlan && (ports.isEmpty() || PortRef.allOf(port, topology).stream().anyMatch(ports::contains));
   }
 }

@@ -43,8 +43,8 @@ public final class Mirror implements InternalApp {
       mirrors = List.copyOf(mirrors);
     }
 
-    private static List<MirrorSpec> parse(List<String> mirrors) {
-      return SettingLine.parseAll("mirrors", mirrors, MAX_MIRRORS, MirrorSpec::parse);
+    private static List<MirrorLine> parse(List<String> mirrors) {
+      return SettingLine.parseAll("mirrors", mirrors, MAX_MIRRORS, MirrorLine::parse);
     }
 
     @Override
@@ -53,9 +53,13 @@ public final class Mirror implements InternalApp {
         return List.of();
       }
       Findings findings = new Findings(network, "mirrors");
-      Set<ConnectPoint> remoteAnalysers = MirrorRules.assignPcpValues(parse(mirrors)).keySet();
+      Set<ConnectPoint> remoteAnalysers = MirrorRules.assignPcpValues(MirrorLine.resolveAll(parse(mirrors), findings.topology())).keySet();
       findings.forEachLine(
-          mirrors, MirrorSpec::parse, spec -> check(spec, remoteAnalysers, findings));
+          mirrors, MirrorLine::parse, line -> {
+            line.port().ifPresent(findings::findPort);
+            findings.findPort(line.to());
+            line.resolve(findings.topology()).ifPresent(spec -> check(spec, remoteAnalysers, findings));
+          });
       findings.checkSwitches("Copies are neither made nor carried there");
 
       return findings.finish(NAME);
@@ -64,8 +68,7 @@ public final class Mirror implements InternalApp {
     private static void check(
         MirrorSpec spec, Set<ConnectPoint> remoteAnalysers, Findings findings) {
       ConnectPoint to = spec.to();
-      spec.port().ifPresent(port -> findings.checkPortExists(new ConnectPoint(to.dpid(), port)));
-      findings.checkPortExists(to);
+      
       findings
           .peerPortOf(to)
           .ifPresent(peer ->
@@ -115,17 +118,17 @@ public final class Mirror implements InternalApp {
     context.configure(
         Settings.DEFAULT,
         settings -> {
-          List<MirrorSpec> mirrors = Settings.parse(settings.mirrors);
+          List<MirrorLine> mirrors = Settings.parse(settings.mirrors);
           policy.setLines(
               settings.mirrors,
-              Lists.transform(mirrors, MirrorSpec::cookie),
+              Lists.transform(mirrors, MirrorLine::cookie),
               mirrors.stream().flatMap(spec -> spec.traffic().stream()));
           // The rules of all switches depend on the same paths, so the paths are computed once per
           // topology.
           AtomicReference<MirrorRules> cached = new AtomicReference<>();
           policy.reconciler.setDesired((sw, topology) -> {
             if (cached.get() == null || !cached.get().isFor(topology)) {
-              cached.set(new MirrorRules(mirrors, policy, topology));
+              cached.set(new MirrorRules(MirrorLine.resolveAll(mirrors, topology), policy, topology));
             }
             return DesiredRules.of(cached.get().rulesFor(sw));
           });

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One mirror, parsed from a line of the app's settings. It says which packets are copied to which
+ * One {@linkplain MirrorLine mirror}, with the numbers that its ports have now. It says which packets are copied to which
  * port.
  *
  * @param to the port of the analyser that receives the copies
@@ -27,31 +27,7 @@ import java.util.stream.Stream;
  */
 record MirrorSpec(
     ConnectPoint to, Optional<Integer> port, Optional<TrafficSelector> traffic, long cookie) {
-  private static final int MAX_PORT = 0xffff;
-
-  /**
-   * Parses a line such as {@code switch=1 port=2 to=5}.
-   *
-   * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
-   */
-  static MirrorSpec parse(String text) {
-    SettingLine line =
-        SettingLine.parse(text, TrafficSelector.selectorKeysAnd("switch", "port", "to"))
-            .requireOnlyKeyValuePairs();
-    Optional<Integer> port = line.number("port", 1, MAX_PORT);
-    DatapathId dpid =
-        line.value("switch").map(DatapathId::parse).orElseThrow(SettingLine.missing("switch"));
-    Optional<TrafficSelector> traffic =
-        Optional.of(line).filter(TrafficSelector::hasSelectorKey).map(TrafficSelector::of);
-    int to = line.number("to", 1, MAX_PORT).orElseThrow(SettingLine.missing("to"));
-    checkArgument(
-        port.isPresent() || traffic.isPresent(),
-        "must have port or at least one of %s",
-        String.join(", ", TrafficSelector.KEYS));
-    checkArgument(!port.equals(Optional.of(to)), "'port=' and 'to=' must differ");
-    String identity = List.of(dpid, to, port, traffic.map(TrafficSelector::identity)).toString();
-    return new MirrorSpec(new ConnectPoint(dpid, to), port, traffic, RuleList.cookie(identity));
-  }
+  
 
   /**
    * Returns the hosts whose traffic is mirrored, wherever they are attached. The packets are copied

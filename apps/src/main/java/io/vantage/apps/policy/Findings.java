@@ -1,5 +1,6 @@
 package io.vantage.apps.policy;
 
+import io.vantage.network.names.PortRef;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import io.vantage.apps.facts.VirtualAddress;
@@ -119,13 +120,13 @@ public final class Findings {
     return sw;
   }
 
-  /** Returns whether a port exists, and records a warning if it does not. */
-  public boolean checkPortExists(ConnectPoint port) {
-    boolean exists = topology.ports().containsKey(port);
-    if (findSwitch(port.dpid()).isPresent() && !exists) {
+  /** Returns a port, and records a warning if it does not exist. */
+  public Optional<ConnectPoint> findPort(PortRef port) {
+    Optional<ConnectPoint> found = port.resolve(topology).filter(topology.ports()::containsKey);
+    if (findSwitch(port.dpid()).isPresent() && found.isEmpty()) {
       warn("switch " + port.dpid() + " has no port " + port.port());
     }
-    return exists;
+    return found;
   }
 
   /** Returns the port at the other end of a port's link, if it has one. */

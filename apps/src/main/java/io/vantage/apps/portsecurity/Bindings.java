@@ -1,5 +1,7 @@
 package io.vantage.apps.portsecurity;
 
+import io.vantage.network.names.PortRef;
+import java.util.Collections;
 import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -60,7 +62,8 @@ final class Bindings implements Input {
   }
 
   private Stream<PortLine> linesOf(ConnectPoint port) {
-    return lines.stream().filter(line -> line.ports().contains(port));
+    List<PortRef> refs = PortRef.allOf(port, context.network().topology());
+    return lines.stream().filter(line -> !Collections.disjoint(line.ports(), refs));
   }
 
   boolean isTrusted(ConnectPoint port) {
@@ -112,16 +115,10 @@ final class Bindings implements Input {
         lines.stream()
             .flatMap(line -> line.sender().stream())
             .anyMatch(sender -> binding.ip().filter(sender::reserves).isPresent());
-    List<PortLine> deciding =
-        lines.stream()
-            .filter(line ->
-                line.ports().contains(binding.port())
-                    || line.sender()
-                        .filter(sender -> sender.mac().equals(binding.mac()))
-                        .isPresent())
-            .toList();
-    return !isConfigured
-        && (deciding.isEmpty()
+    boolean isDecidedByLine =
+        linesOf(binding.port()).findAny().isPresent()
+            || lines.stream().flatMap(line -> line.sender().stream()).anyMatch(sender -> sender.mac().equals(binding.mac()));
+    return !isConfigured && (!isDecidedByLine
             || (binding.ip().isPresent()
                 && linesOf(binding.port())
                     .flatMap(line -> line.sender().stream())

@@ -1,5 +1,6 @@
 package io.vantage.apps.portsecurity;
 
+import io.vantage.network.names.PortRef;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Sets;
@@ -17,12 +18,12 @@ import java.util.Set;
  *
  * @param sender who may send at the ports, or empty if they are trusted
  */
-record PortLine(Set<ConnectPoint> ports, Optional<Sender> sender) {
+record PortLine(Set<PortRef> ports, Optional<Sender> sender) {
   private static final int MAX_ADDRESSES = 32;
 
   static PortLine parse(String text) {
     SettingLine line = SettingLine.parse(text, Set.of("ports", "mac", "ip"));
-    Set<ConnectPoint> ports = line.set("ports", SettingLine::parsePort);
+    Set<PortRef> ports = line.set("ports", SettingLine::parsePortRef);
     checkArgument(!ports.isEmpty(), "ports is missing");
     if (!line.words().isEmpty()) {
       checkArgument(

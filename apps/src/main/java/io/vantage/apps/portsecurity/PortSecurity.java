@@ -49,7 +49,7 @@ public final class PortSecurity implements InternalApp {
           line ->
               line.ports().stream()
                   .sorted()
-                  .filter(findings::checkPortExists)
+                  .flatMap(port -> findings.findPort(port).stream())
                   .filter(port -> findings.peerPortOf(port).isPresent())
                   .forEach(port ->
                       findings.warn("port " + port + " has a link, and links are trusted")));

@@ -1,5 +1,7 @@
 package io.vantage.apps.segments;
 
+import java.util.Set;
+import io.vantage.model.DatapathId;
 import io.vantage.apps.segments.Membership.Trunk;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -16,12 +18,9 @@ import java.util.TreeSet;
  * @param alsoReceiving the membership of the previous or next step. Ports and hosts also receive
  *     the frames of their VLAN in this membership
  * @param reserved the VLANs that belong to segments, so that other hosts may not use them
+ * @param withNamedPorts the switches on which any new port may be a member
  */
-record Phase(Membership sending, Membership alsoReceiving, SortedSet<Integer> reserved) {
-  /** Returns the phase for the time when no rollout is in progress. */
-  static Phase steady(Membership members) {
-    return new Phase(members, members, members.vlans());
-  }
+record Phase(Membership sending, Membership alsoReceiving, SortedSet<Integer> reserved, Set<DatapathId> withNamedPorts) {
 
   /** Returns the VLANs that a host receives at a port. Their frames are delivered without a tag. */
   SortedSet<Integer> vlansOf(MacAddress host, ConnectPoint port) {

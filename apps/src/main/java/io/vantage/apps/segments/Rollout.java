@@ -1,9 +1,10 @@
 package io.vantage.apps.segments;
 
+import io.vantage.network.names.PortRef;
 import com.google.common.collect.Streams;
 import io.vantage.apps.facts.SegmentVlan;
 import io.vantage.apps.facts.VlanChange;
-import io.vantage.apps.segments.Membership.Trunk;
+import io.vantage.apps.segments.DesiredMembership.Trunk;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
 import io.vantage.model.layout.Stage;
@@ -39,12 +40,15 @@ import java.util.stream.Stream;
  *
  * @param via the intermediate membership, in which those members are in their spare VLANs
  */
-record Rollout(Membership from, Membership via, Membership to) {
+record Rollout(DesiredMembership from, DesiredMembership via, DesiredMembership to) {
   private record Move(int from, int to) {}
 
   /** Plans a change, based on the current locations of the hosts. */
-  static Rollout plan(Membership from, Membership to, Topology topology) {
-    Map<ConnectPoint, Move> ports = new TreeMap<>();
+  static Rollout plan(DesiredMembership last, DesiredMembership to, Topology topology) {
+    DesiredMembership from = last.withRefsOf(to, topology);
+    Membership before = from.resolve(topology);
+    Membership after = to.resolve(topology);
+    Map<PortRef, Move> ports = new TreeMap<>();
     Stream.of(from, to)
         .flatMap(members -> members.ports().keySet().stream())
         .forEach(port -> ports.put(port, new Move(from.vlanOf(port), to.vlanOf(port))));
@@ -57,7 +61,7 @@ record Rollout(Membership from, Membership via, Membership to) {
         .flatMap(members -> members.hosts().keySet().stream())
         .forEach(host -> {
           ConnectPoint location = locationOf.apply(host);
-          hosts.put(host, new Move(from.vlanOf(host, location), to.vlanOf(host, location)));
+          hosts.put(host, new Move(before.vlanOf(host, location), after.vlanOf(host, location)));
         });
 
     Set<Integer> vlansLosingMembers = new HashSet<>();
@@ -82,16 +86,17 @@ record Rollout(Membership from, Membership via, Membership to) {
                 ? spareVlans.next()
                 : move.to;
 
-    Membership via = Membership.empty();
+    DesiredMembership via = DesiredMembership.empty();
     ports.forEach((port, move) -> via.ports().put(port, viaVlans.computeIfAbsent(move, viaVlan)));
     hosts.forEach((host, move) -> via.hosts().put(host, viaVlans.computeIfAbsent(move, viaVlan)));
     via.ports().values().removeIf(vlan -> vlan == 0);
+    Membership between = via.resolve(topology);
     // A host that is no longer listed by its MAC address gets the VLAN of its port.
     via.hosts()
         .entrySet()
         .removeIf(host ->
             !to.hosts().containsKey(host.getKey())
-                && host.getValue() == via.vlanOf(locationOf.apply(host.getKey())));
+                && host.getValue() == between.vlanOf(locationOf.apply(host.getKey())));
     to.trunks().stream()
         .filter(
             trunk -> from.trunks().contains(trunk) || !vlansLosingMembers.contains(trunk.vlan()))
@@ -102,28 +107,28 @@ record Rollout(Membership from, Membership via, Membership to) {
   /**
    * Returns the phases, in order, including the unchanged state at the start and the final state.
    */
-  List<Phase> phases() {
+  List<DesiredPhase> phases() {
     SortedSet<Integer> reserved = from.vlans();
     reserved.addAll(via.vlans());
     reserved.addAll(to.vlans());
     // Ports outside segments carry all VLANs that no segment has, as trunks do.
-    Membership first = from.withTrunks(implicitTrunks(to, from));
-    Membership middle = via.withTrunks(implicitTrunks(from, to));
-    Membership last = to.withTrunks(implicitTrunks(from, to));
-    List<Phase> phases = new ArrayList<>(List.of(Phase.steady(from)));
-    Consumer<Phase> add =
+    DesiredMembership first = from.withTrunks(implicitTrunks(to, from));
+    DesiredMembership middle = via.withTrunks(implicitTrunks(from, to));
+    DesiredMembership last = to.withTrunks(implicitTrunks(from, to));
+    List<DesiredPhase> phases = new ArrayList<>(List.of(DesiredPhase.steady(from)));
+    Consumer<DesiredPhase> add =
         phase -> {
           if (!phase.equals(phases.getLast())) {
             phases.add(phase);
           }
         };
-    add.accept(new Phase(first, first, reserved));
-    add.accept(new Phase(first, middle, reserved));
-    add.accept(new Phase(middle, first, reserved));
-    add.accept(new Phase(middle, last, reserved));
-    add.accept(new Phase(last, middle, reserved));
-    add.accept(new Phase(last, last, reserved));
-    add.accept(Phase.steady(to));
+    add.accept(new DesiredPhase(first, first, reserved));
+    add.accept(new DesiredPhase(first, middle, reserved));
+    add.accept(new DesiredPhase(middle, first, reserved));
+    add.accept(new DesiredPhase(middle, last, reserved));
+    add.accept(new DesiredPhase(last, middle, reserved));
+    add.accept(new DesiredPhase(last, last, reserved));
+    add.accept(DesiredPhase.steady(to));
     return phases;
   }
 
@@ -132,7 +137,7 @@ record Rollout(Membership from, Membership via, Membership to) {
    * {@code other} does not list them. That is the case if neither the port nor the VLAN belongs to
    * a segment in {@code other}.
    */
-  private static Stream<Trunk> implicitTrunks(Membership trunked, Membership other) {
+  private static Stream<Trunk> implicitTrunks(DesiredMembership trunked, DesiredMembership other) {
     Set<Integer> owned = other.vlans();
     return trunked.trunks().stream()
         .filter(trunk -> !owned.contains(trunk.vlan()) && other.vlanOf(trunk.port()) == 0);
@@ -144,12 +149,12 @@ record Rollout(Membership from, Membership via, Membership to) {
 
   /** Reads the result of {@link #text}. */
   static Rollout read(String text) {
-    List<Membership> all = Stream.of(text.split("\n", -1)).map(Membership::read).toList();
+    List<DesiredMembership> all = Stream.of(text.split("\n", -1)).map(DesiredMembership::read).toList();
     return new Rollout(all.get(0), all.get(1), all.get(2));
   }
 
   /** Returns the facts that hold during this rollout, or after it. */
-  Stream<Record> facts(boolean isDone) {
+  Stream<Record> facts(boolean isDone, Topology topology) {
     Stream<Record> vlans =
         (isDone ? Stream.of(to) : Stream.of(from, via, to))
             .flatMap(members -> members.vlans().stream())
@@ -158,7 +163,7 @@ record Rollout(Membership from, Membership via, Membership to) {
                     vlan,
                     to.trunks().stream()
                         .filter(trunk -> trunk.vlan() == vlan)
-                        .map(Trunk::port)
+                        .flatMap(trunk -> trunk.port().resolve(topology).stream())
                         .collect(Collectors.toSet())));
     Stream<Record> denials =
         to.vlans().isEmpty() && isDone

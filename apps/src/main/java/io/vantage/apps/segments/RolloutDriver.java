@@ -34,7 +34,7 @@ final class RolloutDriver {
    */
   private static final Duration DRAIN_TIME = Duration.ofMillis(100);
 
-  private volatile Membership target = Membership.NONE;
+  private volatile DesiredMembership target = DesiredMembership.NONE;
   private final SegmentGuard guard;
   private final InternalContext context;
   private final RuleReconciler reconciler;
@@ -50,7 +50,7 @@ final class RolloutDriver {
   RolloutDriver(InternalContext context) {
     this.context = context;
     guard = new SegmentGuard(context);
-    facts = new FactPublisher(context);
+    facts = new FactPublisher(context, Input.PORTS);
     announced = new Facts<>(context, VlanChange.class);
     reconciler =
         RuleReconciler.onLeader(context).dependsOn(Input.TOPOLOGY, Input.EGRESS, announced);
@@ -62,7 +62,7 @@ final class RolloutDriver {
     context.configure(
         Segments.Settings.DEFAULT,
         settings -> {
-          target = Membership.parse(settings.segments());
+          target = DesiredMembership.parse(settings.segments());
           reconcileTask.request();
         });
     store.onChange(reconcileTask::request);
@@ -75,7 +75,7 @@ final class RolloutDriver {
     return store
         .read()
         .map(last -> last.isDone() && last.rollout().to().equals(target))
-        .orElse(target.equals(Membership.NONE));
+        .orElse(target.equals(DesiredMembership.NONE));
   }
 
   /**
@@ -87,7 +87,7 @@ final class RolloutDriver {
     if (stored.isEmpty() && store.exists()) {
       return;
     }
-    Membership lastTarget = stored.map(last -> last.rollout().to()).orElse(Membership.NONE);
+    DesiredMembership lastTarget = stored.map(last -> last.rollout().to()).orElse(DesiredMembership.NONE);
     if (stored.map(Progress::isDone).orElse(true)
         && (!lastTarget.equals(target) || wereRulesDeleted(lastTarget))) {
       appliedVersion = 0;
@@ -103,11 +103,11 @@ final class RolloutDriver {
     long version = stored.map(Progress::version).orElse(-1L);
     if (version != appliedVersion) {
       appliedVersion = version;
-      Phase currentPhase = stored.map(Progress::phase).orElse(guard.phase());
+      DesiredPhase currentPhase = stored.map(Progress::phase).orElse(guard.desiredPhase());
       boolean isEnabled =
-          stored.filter(last -> !last.isDone() || !lastTarget.equals(Membership.NONE)).isPresent();
+          stored.filter(last -> !last.isDone() || !lastTarget.equals(DesiredMembership.NONE)).isPresent();
       guard.enter(currentPhase);
-      facts.setDesired(() -> stored.stream().flatMap(last -> last.rollout().facts(last.isDone())));
+      facts.setDesired(() -> stored.stream().flatMap(last -> last.rollout().facts(last.isDone(), context.network().topology())));
       reconciler.setDesired(
           (sw, topology) -> desiredRules(sw, topology, currentPhase, isEnabled),
           () -> stored.filter(last -> !last.isDone()).ifPresent(this::advance));
@@ -122,10 +122,10 @@ final class RolloutDriver {
   }
 
   /** Returns whether the rules were deleted while the app was stopped. */
-  private boolean wereRulesDeleted(Membership lastTarget) {
+  private boolean wereRulesDeleted(DesiredMembership lastTarget) {
     return !hasApplied
         && context.leadsCluster()
-        && !lastTarget.equals(Membership.NONE)
+        && !lastTarget.equals(DesiredMembership.NONE)
         && !hasRules();
   }
 
@@ -139,9 +139,9 @@ final class RolloutDriver {
    * Plans the rollout of the desired membership. If no switch has rules of this app, the rollout
    * starts from an empty membership.
    */
-  private Rollout plan(Membership lastTarget) {
+  private Rollout plan(DesiredMembership lastTarget) {
     return Rollout.plan(
-        hasRules() ? lastTarget : Membership.NONE, target, context.network().topology());
+        hasRules() ? lastTarget : DesiredMembership.NONE, target, context.network().topology());
   }
 
   /** The other apps must know of the change before any tag gets another meaning. */
@@ -156,10 +156,10 @@ final class RolloutDriver {
    * deleted before the rules that they lead to.
    */
   private DesiredRules desiredRules(
-      SwitchInfo sw, Topology topology, Phase currentPhase, boolean isEnabled) {
+      SwitchInfo sw, Topology topology, DesiredPhase currentPhase, boolean isEnabled) {
     NetworkView view = context.network();
     if (isEnabled) {
-      return new SegmentRules(sw, currentPhase).desiredRules(context, topology);
+      return new SegmentRules(sw, guard.resolve(currentPhase, topology)).desiredRules(context, topology);
     }
     return view.groups(sw.id()).stream()
             .anyMatch(entry -> entry.group().owner().equals(Segments.NAME))

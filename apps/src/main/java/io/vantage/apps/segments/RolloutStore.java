@@ -33,8 +33,8 @@ final class RolloutStore {
    * @param version the version of the stored header
    */
   record Progress(
-      String name, int parts, Rollout rollout, List<Phase> phases, int phaseIndex, long version) {
-    Phase phase() {
+      String name, int parts, Rollout rollout, List<DesiredPhase> phases, int phaseIndex, long version) {
+    DesiredPhase phase() {
       return phases.get(Math.min(phaseIndex, phases.size() - 1));
     }
 

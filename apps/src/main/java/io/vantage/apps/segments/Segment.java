@@ -1,5 +1,6 @@
 package io.vantage.apps.segments;
 
+import io.vantage.network.names.PortRef;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.Findings;
@@ -21,8 +22,8 @@ import java.util.stream.Stream;
 record Segment(
     String name,
     int vlan,
-    Set<ConnectPoint> ports,
-    Set<ConnectPoint> trunks,
+    Set<PortRef> ports,
+    Set<PortRef> trunks,
     Set<MacAddress> hosts) {
   static final int MAX_VLAN = 4094;
 
@@ -48,8 +49,8 @@ record Segment(
     return new Segment(
         line.words().get(0),
         line.number("vlan", 1, MAX_VLAN).orElse(0),
-        line.set("ports", SettingLine::parsePort),
-        line.set("trunks", SettingLine::parsePort),
+        line.set("ports", SettingLine::parsePortRef),
+        line.set("trunks", SettingLine::parsePortRef),
         line.set("hosts", Segment::parseHost));
   }
 
@@ -62,12 +63,10 @@ record Segment(
   /** Checks the segment against the network. */
   void check(Findings findings) {
 
-    for (ConnectPoint port :
+    for (PortRef port :
         new TreeSet<>(Stream.concat(ports.stream(), trunks.stream()).toList())) {
 
-      findings.checkPortExists(port);
-      findings
-          .peerPortOf(port)
+      findings.findPort(port).flatMap(findings::peerPortOf)
           .ifPresent(peer ->
               findings.warn(
                   "port "

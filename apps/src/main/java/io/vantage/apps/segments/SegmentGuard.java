@@ -1,5 +1,7 @@
 package io.vantage.apps.segments;
 
+import java.util.Map;
+import io.vantage.model.Port;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -36,8 +38,11 @@ final class SegmentGuard implements PacketInterceptor {
   private static final int TEMPORARY_RULE_SECONDS = 2;
 
   private final InternalContext context;
-  private volatile Phase phase = Phase.steady(Membership.NONE);
+  private volatile DesiredPhase desired = DesiredPhase.steady(DesiredMembership.NONE);
+  private volatile Optional<Resolved> resolved = Optional.empty();
   private volatile long changedNanos;
+
+  private record Resolved(DesiredPhase desired, Map<ConnectPoint, Port> ports, Phase phase) {}
 
   SegmentGuard(InternalContext context) {
     this.context = context;
@@ -45,12 +50,27 @@ final class SegmentGuard implements PacketInterceptor {
 
   /** Returns the phase that the switches are in now. */
   Phase phase() {
-    return phase;
+    return resolve(desired, context.network().topology());
   }
 
-  void enter(Phase next) {
+  DesiredPhase desiredPhase() {
+    return desired;
+  }
+
+  /** Resolves the ports of a phase. Each packet needs that, so it is done once for each change. */
+  @SuppressWarnings("ReferenceEquality") // Both are immutable, and too large to compare.
+  Phase resolve(DesiredPhase phase, Topology topology) {
+    Optional<Resolved> last = resolved.filter(each -> each.desired == phase && each.ports == topology.ports());
+    if (last.isEmpty()) {
+      last = Optional.of(new Resolved(phase, topology.ports(), phase.resolve(topology)));
+      resolved = last;
+    }
+    return last.get().phase;
+  }
+
+  void enter(DesiredPhase next) {
     changedNanos = context.nanoTime();
-    phase = next;
+    desired = next;
   }
 
   /**
@@ -59,7 +79,7 @@ final class SegmentGuard implements PacketInterceptor {
    */
   @Override
   public boolean onPacketIn(PacketIn packet, Switch from) {
-    Phase current = phase;
+    Phase current = phase();
     ConnectPoint port = packet.receivedAt();
     // A packet-in with the interceptor cookie, such as a fragment, has not reached the table that
     // adds the segment's tag, so it cannot be checked yet.
@@ -111,7 +131,7 @@ final class SegmentGuard implements PacketInterceptor {
    */
   @Override
   public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
-    Phase current = phase;
+    Phase current = phase();
     boolean isResubmitted = actions.contains(new Action.Output(PortNumbers.TABLE));
     if (current.reserved().isEmpty() || isResubmitted || !EthernetHeader.isComplete(frame)) {
       return actions;

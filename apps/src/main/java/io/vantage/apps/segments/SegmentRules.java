@@ -39,6 +39,8 @@ import java.util.TreeSet;
  */
 final class SegmentRules {
   // Priorities in the segments table, as offsets from the base in TableLayout.
+  private static final int DROP_FROM_NEW_PORT = -2;
+  private static final int FROM_KNOWN_PORT = -1;
   private static final int NO_SEGMENT = 0;
   private static final int DROP_FOREIGN_TAG = 1;
   private static final int DROP_FROM_PORT = 2;
@@ -64,6 +66,9 @@ final class SegmentRules {
       Purpose.rejection("the receiver is in another segment");
   private static final Purpose NOT_READY =
       Purpose.rejection("the switch is still getting the rules for its segments");
+
+  private static final Purpose NEW_PORT =
+      Purpose.rejection("the port is new, and a segment may have it by its name");
 
   private final SwitchInfo sw;
   private final Phase phase;
@@ -97,6 +102,9 @@ final class SegmentRules {
           .forEach(link -> addGoto(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
       addIngressRules();
     }
+    if (phase.withNamedPorts().contains(sw.id())) {
+      closeNewPorts(ports);
+    }
     addProbeRules();
     addEgressEntry();
     for (ConnectPoint port : ports) {
@@ -113,6 +121,18 @@ final class SegmentRules {
             .map(port -> Egress.group(sw.id(), port.port(), Segments.NAME))
             .toList();
     return new DesiredRules(List.copyOf(rules), List.of(), groups);
+  }
+
+  /**
+   * Drops the frames of ports that these rules do not know. A member that returns with another
+   * number would otherwise be outside its segment until the controller has seen it.
+   */
+  private void closeNewPorts(List<ConnectPoint> known) {
+    known.stream()
+        .filter(port -> phase.vlansOf(port).contains(0))
+        .forEach(port -> addGoto(FROM_KNOWN_PORT, List.of(), Field.IN_PORT.is(port.port())));
+    addGoto(FROM_KNOWN_PORT, List.of(), Field.IN_PORT.is(PortNumbers.CONTROLLER));
+    add(ingressRule(DROP_FROM_NEW_PORT).purpose(NEW_PORT));
   }
 
   private void blockMembers(Paths paths) {

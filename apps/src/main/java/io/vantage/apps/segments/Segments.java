@@ -32,7 +32,7 @@ public final class Segments implements InternalApp {
     public static final Settings DEFAULT = new Settings(List.of());
 
     public Settings {
-      var _ = Membership.parse(segments);
+      var _ = DesiredMembership.parse(segments);
       segments = List.copyOf(segments);
     }
 

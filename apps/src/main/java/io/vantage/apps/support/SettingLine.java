@@ -1,5 +1,6 @@
 package io.vantage.apps.support;
 
+import io.vantage.network.names.PortRef;
 import static com.google.common.base.Preconditions.checkArgument;
 import static io.vantage.northbound.InvalidSettingException.checkSetting;
 
@@ -186,6 +187,14 @@ public record SettingLine(List<String> words, Map<String, String> values) {
                     .map(parser)
                     .collect(Collectors.toUnmodifiableSet()))
         .orElse(Set.of());
+  }
+
+  /** Parses a switch's port with its number or name, such as {@code 1/3} or {@code 1/s1-eth3}. */
+  public static PortRef parsePortRef(String text) {
+    int slash = text.indexOf('/');
+    return slash >= 0 && PortRef.isName(text.substring(slash + 1))
+        ? new PortRef(DatapathId.parse(text.substring(0, slash)), text.substring(slash + 1))
+        : PortRef.byNumber(parsePort(text));
   }
 
   /** Parses a switch's port, such as {@code 1/3}. */

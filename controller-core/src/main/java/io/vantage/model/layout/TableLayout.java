@@ -91,7 +91,7 @@ public final class TableLayout {
    */
   public static final int PORT_SECURITY_PRIORITY = 50_000;
 
-  /** The first of six priorities of the app "segments" in its own table. */
+  /** The third of eight priorities of the app "segments" in its own table. */
   public static final int SEGMENT_PRIORITY = 65_530;
 
   /**

@@ -1,5 +1,7 @@
 package io.vantage.server.admin;
 
+import io.vantage.network.names.PortRef;
+import io.vantage.model.ConnectPoint;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
@@ -25,7 +27,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Resolves the names in the settings of a built-in app before they are stored. For example, {@code
  * deny dst=web} becomes {@code deny dst=web@10.0.0.3}. Only the address counts from then on, so
- * renaming a host never changes a firewall.
+ * renaming a host never changes a firewall. A port that is given by a name is stored as a {@link
+ * PortRef} with the name that its switch gives it, as in {@code uplink@0x1/s1-eth2}.
  */
 public record SettingNames(HostFinder hosts) {
   private static final Pattern PAIR =
@@ -99,9 +102,8 @@ public record SettingNames(HostFinder hosts) {
     return switch (key) {
       case "switch" -> Optional.of(shortId(names.switchId(name)));
       case "ports", "trunks" ->
-          Optional.of(names.port(name))
-              .map(port -> shortId(port.dpid()) + "/" + PortNumbers.text(port.port()));
-      case "port" -> sw.map(own -> PortNumbers.text(names.port(names.switchId(own), name).port()));
+          Optional.of(refOf(name.substring(name.indexOf('/') + 1), names.port(name)).text());
+      case "port" -> sw.map(own -> refOf(name, names.port(names.switchId(own), name)).port());
       case "to", "via" ->
           idOf("port", name, line, names)
               .or(() ->
@@ -127,6 +129,10 @@ public record SettingNames(HostFinder hosts) {
     return address.isPresent() && address.equals(NetworkNames.mininetAddress(host.text()))
         ? Optional.empty()
         : address.map(InetAddresses::toAddrString).or(() -> host.mac().map(MacAddress::toString));
+  }
+
+  private PortRef refOf(String given, ConnectPoint port) {
+    return PortRef.isName(given) ? PortRef.allOf(port, hosts.state().topology()).getFirst() : PortRef.byNumber(port);
   }
 
   private static String shortId(DatapathId dpid) {

@@ -99,7 +99,8 @@ class NameCommandsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "mirror, mirrors, switch=1 port=eth2 to=eth1, switch=1 port=eth2@2 to=eth1@1",
+    "mirror, mirrors, switch=1 port=eth2 to=eth1, switch=1 port=eth2@eth2 to=eth1@eth1",
+    "segments, segments, a ports=s1/eth1 trunks=s1/2 vlan=5, a ports=s1/eth1@0x1/eth1 trunks=s1/2@0x1/2 vlan=5",
     "balancer, services, dst=10.0.0.100 to=web, dst=10.0.0.100 to=web@10.0.0.7",
     "balancer, services, dst=10.0.0.100 to=web*2, dst=10.0.0.100 to=web@10.0.0.7*2",
     "router, routes, 0.0.0.0/0 via=web, 0.0.0.0/0 via=web@10.0.0.7",
