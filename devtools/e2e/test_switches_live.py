@@ -130,6 +130,46 @@ def test_should_limit_the_rate_of_a_queue(net: ScenarioProgram) -> None:
 
 
 @pytest.mark.usefixtures("net")
+def test_should_give_a_returning_port_its_state_and_queues() -> None:
+    def plug_in(number: int) -> None:
+        shell("ip link add guest type veth peer name guest-peer; ip link set guest up; ip link set guest-peer up")
+        shell(f"ovs-vsctl add-port s2 guest -- set interface guest ofport_request={number}")
+        eventually(lambda: bool(re.search(f" {number} +guest", at_follower(2, "port list 2"))), "the port")
+
+    def has_settings() -> bool:
+        return ",UP" not in shell("ip link show guest") and "max-rate: 700000" in shell("ovs-appctl qos/show guest")
+
+    unplug = "ovs-vsctl del-port s2 guest; ip link del guest"
+    plug_in(20)
+    at_follower(2, "port disable 2 guest")
+    at_follower(2, "queue set 2 guest 0 --max-kbps 700")
+    shell(unplug)
+    plug_in(21)
+    eventually(has_settings, "the settings are back")
+
+    for setting in "disabled", "queues":  # as an import without them does
+        vantage(f"configuration/{setting}.0000000000000002.guest", "DELETE")
+    eventually(lambda: ",UP" in shell("ip link show guest"), "the port is enabled")
+    eventually(lambda: not shell("ovs-vsctl list qos").strip(), "the queue is gone")
+    shell("tc qdisc add dev guest root handle 5: htb")
+    assert "would end the bw and delay" in command("queue", "set", "2", "guest", "0", check=False)
+    shell(unplug)
+
+
+@pytest.mark.usefixtures("net")
+def test_should_make_its_own_bridges_secure_without_losing_a_rule() -> None:
+    shell("ovs-vsctl add-br plain -- set bridge plain datapath_type=netdev other-config:datapath-id=0000000000000004")
+    shell("ovs-ofctl add-flow s4 priority=7,in_port=78,actions=drop")
+
+    shell("ovs-vsctl del-fail-mode s4")
+
+    eventually(lambda: "secure" in shell("ovs-vsctl get-fail-mode s4"), "the fail mode")
+    assert not shell("ovs-vsctl get-fail-mode plain -- del-br plain").strip()
+    assert "in_port=78" in shell("ovs-ofctl dump-flows s4")
+    shell("ovs-ofctl del-flows s4 in_port=78")
+
+
+@pytest.mark.usefixtures("net")
 def test_should_leave_queues_of_others_alone() -> None:
     shell("ovs-vsctl set port s1-eth1 qos=@q -- --id=@q create qos type=linux-htb")
 

@@ -9,9 +9,9 @@ import io.vantage.apps.portsecurity.PortSecurity;
 import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
-import io.vantage.kit.TestNetwork;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
+import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,12 @@ class NamedPortsTest {
   }
 
   private void renumber() {
-    fabric.network().apply(TestNetwork.removePort(S1, 2), TestNetwork.updatePort(port(5, "s1-eth2")), TestNetwork.updatePort(port(2, "other")));
+    fabric
+        .network()
+        .apply(
+            TestNetwork.removePort(S1, 2),
+            TestNetwork.updatePort(port(5, "s1-eth2")),
+            TestNetwork.updatePort(port(2, "other")));
     fabric.advance(Duration.ofSeconds(3));
   }
 
@@ -109,7 +114,8 @@ class NamedPortsTest {
   void shouldKeepTheAddressesOfAPort() {
     PortSecurity app = new PortSecurity();
     run(app, PortSecurity.Settings.DEFAULT);
-    fabric.configure(app, new PortSecurity.Settings(List.of("ports=1/s1-eth2 mac=02:00:00:00:00:77")));
+    fabric.configure(
+        app, new PortSecurity.Settings(List.of("ports=1/s1-eth2 mac=02:00:00:00:00:77")));
 
     renumber();
 

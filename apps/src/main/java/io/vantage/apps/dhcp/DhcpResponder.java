@@ -170,7 +170,9 @@ final class DhcpResponder {
     Optional<Pool> pool =
         parsed
             .flatMap(frame ->
-                scopes.stream().filter(scope -> scope.serves(port, frame.vlan(), context.network().topology())).findFirst())
+                scopes.stream()
+                    .filter(scope -> scope.serves(port, frame.vlan(), context.network().topology()))
+                    .findFirst())
             .map(Scope::pool);
     if (pool.isEmpty() || !context.isEdge(port)) {
       return false;

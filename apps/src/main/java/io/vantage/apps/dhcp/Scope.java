@@ -1,8 +1,8 @@
 package io.vantage.apps.dhcp;
 
+import io.vantage.model.ConnectPoint;
 import io.vantage.network.names.PortRef;
 import io.vantage.network.topology.Topology;
-import io.vantage.model.ConnectPoint;
 import java.util.Optional;
 import java.util.Set;
 
@@ -14,6 +14,7 @@ import java.util.Set;
  */
 record Scope(Optional<Integer> vlan, Set<PortRef> ports, Pool pool) {
   boolean serves(ConnectPoint port, int clientVlan, Topology topology) {
-    return vlan.orElse(clientVlan) == clientVlan && (ports.isEmpty() || PortRef.allOf(port, topology).stream().anyMatch(ports::contains));
+    return vlan.orElse(clientVlan) == clientVlan
+        && (ports.isEmpty() || PortRef.allOf(port, topology).stream().anyMatch(ports::contains));
   }
 }

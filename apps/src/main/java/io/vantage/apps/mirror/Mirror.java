@@ -53,12 +53,17 @@ public final class Mirror implements InternalApp {
         return List.of();
       }
       Findings findings = new Findings(network, "mirrors");
-      Set<ConnectPoint> remoteAnalysers = MirrorRules.assignPcpValues(MirrorLine.resolveAll(parse(mirrors), findings.topology())).keySet();
+      Set<ConnectPoint> remoteAnalysers =
+          MirrorRules.assignPcpValues(MirrorLine.resolveAll(parse(mirrors), findings.topology()))
+              .keySet();
       findings.forEachLine(
-          mirrors, MirrorLine::parse, line -> {
+          mirrors,
+          MirrorLine::parse,
+          line -> {
             line.port().ifPresent(findings::findPort);
             findings.findPort(line.to());
-            line.resolve(findings.topology()).ifPresent(spec -> check(spec, remoteAnalysers, findings));
+            line.resolve(findings.topology())
+                .ifPresent(spec -> check(spec, remoteAnalysers, findings));
           });
       findings.checkSwitches("Copies are neither made nor carried there");
 
@@ -68,7 +73,7 @@ public final class Mirror implements InternalApp {
     private static void check(
         MirrorSpec spec, Set<ConnectPoint> remoteAnalysers, Findings findings) {
       ConnectPoint to = spec.to();
-      
+
       findings
           .peerPortOf(to)
           .ifPresent(peer ->
@@ -128,7 +133,8 @@ public final class Mirror implements InternalApp {
           AtomicReference<MirrorRules> cached = new AtomicReference<>();
           policy.reconciler.setDesired((sw, topology) -> {
             if (cached.get() == null || !cached.get().isFor(topology)) {
-              cached.set(new MirrorRules(MirrorLine.resolveAll(mirrors, topology), policy, topology));
+              cached.set(
+                  new MirrorRules(MirrorLine.resolveAll(mirrors, topology), policy, topology));
             }
             return DesiredRules.of(cached.get().rulesFor(sw));
           });

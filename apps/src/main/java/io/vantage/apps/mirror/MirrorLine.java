@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** One line of the app's settings. Its components are those of a {@link MirrorSpec}. */
-record MirrorLine(PortRef to, Optional<PortRef> port, Optional<TrafficSelector> traffic, long cookie) {
+record MirrorLine(
+    PortRef to, Optional<PortRef> port, Optional<TrafficSelector> traffic, long cookie) {
   private static final int MAX_PORT = 0xffff;
 
   /**
@@ -38,18 +39,24 @@ record MirrorLine(PortRef to, Optional<PortRef> port, Optional<TrafficSelector> 
     checkArgument(!port.equals(Optional.of(to)), "'port=' and 'to=' must differ");
     String identity = List.of(dpid, to, port, traffic.map(TrafficSelector::identity)).toString();
     return new MirrorLine(
-        new PortRef(dpid, to), port.map(from -> new PortRef(dpid, from)), traffic, RuleList.cookie(identity));
+        new PortRef(dpid, to),
+        port.map(from -> new PortRef(dpid, from)),
+        traffic,
+        RuleList.cookie(identity));
   }
 
   private static Optional<String> portOf(SettingLine line, String key) {
-    return line.value(key).filter(PortRef::isName).or(() -> line.number(key, 1, MAX_PORT).map(String::valueOf));
+    return line.value(key)
+        .filter(PortRef::isName)
+        .or(() -> line.number(key, 1, MAX_PORT).map(String::valueOf));
   }
 
   /** Returns the mirror, unless one of its ports is away, or both are the same one now. */
   Optional<MirrorSpec> resolve(Topology topology) {
     Optional<ConnectPoint> from = port.flatMap(each -> each.resolve(topology));
     return to.resolve(topology)
-        .filter(analyser -> from.isPresent() == port.isPresent() && !from.equals(Optional.of(analyser)))
+        .filter(
+            analyser -> from.isPresent() == port.isPresent() && !from.equals(Optional.of(analyser)))
         .map(analyser -> new MirrorSpec(analyser, from.map(ConnectPoint::port), traffic, cookie));
   }
 

@@ -1,14 +1,9 @@
 package io.vantage.apps.mirror;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.NamedHosts;
-import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
-import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
@@ -18,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One {@linkplain MirrorLine mirror}, with the numbers that its ports have now. It says which packets are copied to which
- * port.
+ * One {@linkplain MirrorLine mirror}, with the numbers that its ports have now. It says which
+ * packets are copied to which port.
  *
  * @param to the port of the analyser that receives the copies
  * @param port the ingress port on the same switch, or empty for any port
@@ -27,7 +22,6 @@ import java.util.stream.Stream;
  */
 record MirrorSpec(
     ConnectPoint to, Optional<Integer> port, Optional<TrafficSelector> traffic, long cookie) {
-  
 
   /**
    * Returns the hosts whose traffic is mirrored, wherever they are attached. The packets are copied

@@ -1,6 +1,5 @@
 package io.vantage.apps.policy;
 
-import io.vantage.network.names.PortRef;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import io.vantage.apps.facts.VirtualAddress;
@@ -13,6 +12,7 @@ import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.FactStore;
 import io.vantage.network.NetworkView;
+import io.vantage.network.names.PortRef;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;

@@ -1,7 +1,5 @@
 package io.vantage.apps.portsecurity;
 
-import io.vantage.network.names.PortRef;
-import java.util.Collections;
 import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -11,6 +9,7 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.PortAlarm;
+import io.vantage.network.names.PortRef;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.Facts;
@@ -18,6 +17,7 @@ import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.Recomputation;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,8 +117,11 @@ final class Bindings implements Input {
             .anyMatch(sender -> binding.ip().filter(sender::reserves).isPresent());
     boolean isDecidedByLine =
         linesOf(binding.port()).findAny().isPresent()
-            || lines.stream().flatMap(line -> line.sender().stream()).anyMatch(sender -> sender.mac().equals(binding.mac()));
-    return !isConfigured && (!isDecidedByLine
+            || lines.stream()
+                .flatMap(line -> line.sender().stream())
+                .anyMatch(sender -> sender.mac().equals(binding.mac()));
+    return !isConfigured
+        && (!isDecidedByLine
             || (binding.ip().isPresent()
                 && linesOf(binding.port())
                     .flatMap(line -> line.sender().stream())

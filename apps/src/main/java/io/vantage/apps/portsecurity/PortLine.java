@@ -1,14 +1,13 @@
 package io.vantage.apps.portsecurity;
 
-import io.vantage.network.names.PortRef;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Sets;
 import io.vantage.apps.support.SettingLine;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
+import io.vantage.network.names.PortRef;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

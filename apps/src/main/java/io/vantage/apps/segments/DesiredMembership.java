@@ -1,25 +1,25 @@
 package io.vantage.apps.segments;
 
-import io.vantage.network.names.PortRef;
-import io.vantage.network.topology.Topology;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
+import io.vantage.network.names.PortRef;
+import io.vantage.network.topology.Topology;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -127,10 +127,15 @@ record DesiredMembership(
   Membership resolve(Topology topology) {
     SortedMap<ConnectPoint, Integer> numbered = new TreeMap<>();
     ports.forEach((ref, vlan) ->
-        ref.resolve(topology).ifPresent(port -> numbered.merge(port, vlan, (other, own) -> ref.isByName() ? own : other)));
+        ref.resolve(topology)
+            .ifPresent(
+                port -> numbered.merge(port, vlan, (other, own) -> ref.isByName() ? own : other)));
     Set<Membership.Trunk> numberedTrunks = new LinkedHashSet<>();
     trunks.forEach(trunk ->
-        trunk.port.resolve(topology).ifPresent(port -> numberedTrunks.add(new Membership.Trunk(port, trunk.vlan))));
+        trunk
+            .port
+            .resolve(topology)
+            .ifPresent(port -> numberedTrunks.add(new Membership.Trunk(port, trunk.vlan))));
     return new Membership(numbered, hosts, numberedTrunks);
   }
 
@@ -141,12 +146,14 @@ record DesiredMembership(
   DesiredMembership withRefsOf(DesiredMembership other, Topology topology) {
     Set<PortRef> own = refs().collect(Collectors.toSet());
     Set<PortRef> theirs = other.refs().collect(Collectors.toSet());
-    UnaryOperator<PortRef> renamed = ref ->
-        ref.resolve(topology).stream()
-            .flatMap(port -> PortRef.allOf(port, topology).stream())
-            .filter(same -> !theirs.contains(ref) && theirs.contains(same) && !own.contains(same))
-            .findFirst()
-            .orElse(ref);
+    UnaryOperator<PortRef> renamed =
+        ref ->
+            ref.resolve(topology).stream()
+                .flatMap(port -> PortRef.allOf(port, topology).stream())
+                .filter(
+                    same -> !theirs.contains(ref) && theirs.contains(same) && !own.contains(same))
+                .findFirst()
+                .orElse(ref);
     DesiredMembership all = empty();
     all.hosts.putAll(hosts);
     ports.forEach((ref, vlan) -> all.ports.put(renamed.apply(ref), vlan));
@@ -167,13 +174,11 @@ record DesiredMembership(
    */
   String text() {
     List<String> words = new ArrayList<>();
-    ports.forEach((port, vlan) -> words.add("p" + vlan + "=" + text(port)));
+    ports.forEach((port, vlan) -> words.add("p" + vlan + "=" + port.text()));
     hosts.forEach((host, vlan) -> words.add("h" + vlan + "=" + host));
     trunks.forEach(trunk -> words.add("t" + trunk.vlan + "=" + trunk.port.text()));
     return String.join(" ", words);
   }
-
-  
 
   /** Reads the result of {@link #text}. */
   static DesiredMembership read(String text) {

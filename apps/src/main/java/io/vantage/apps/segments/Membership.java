@@ -12,7 +12,10 @@ import java.util.SortedMap;
  * @param ports the VLAN of the untagged frames at each port
  * @param hosts the VLAN of the untagged frames of each host, at any port
  */
-record Membership(SortedMap<ConnectPoint, Integer> ports, SortedMap<MacAddress, Integer> hosts, Set<Trunk> trunks) {
+record Membership(
+    SortedMap<ConnectPoint, Integer> ports,
+    SortedMap<MacAddress, Integer> hosts,
+    Set<Trunk> trunks) {
   /** A port that carries a VLAN with its tag. */
   record Trunk(ConnectPoint port, int vlan) {}
 

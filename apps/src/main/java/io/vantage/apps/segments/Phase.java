@@ -1,12 +1,12 @@
 package io.vantage.apps.segments;
 
-import java.util.Set;
-import io.vantage.model.DatapathId;
 import io.vantage.apps.segments.Membership.Trunk;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -20,7 +20,11 @@ import java.util.TreeSet;
  * @param reserved the VLANs that belong to segments, so that other hosts may not use them
  * @param withNamedPorts the switches on which any new port may be a member
  */
-record Phase(Membership sending, Membership alsoReceiving, SortedSet<Integer> reserved, Set<DatapathId> withNamedPorts) {
+record Phase(
+    Membership sending,
+    Membership alsoReceiving,
+    SortedSet<Integer> reserved,
+    Set<DatapathId> withNamedPorts) {
 
   /** Returns the VLANs that a host receives at a port. Their frames are delivered without a tag. */
   SortedSet<Integer> vlansOf(MacAddress host, ConnectPoint port) {

@@ -1,6 +1,5 @@
 package io.vantage.apps.segments;
 
-import io.vantage.network.names.PortRef;
 import com.google.common.collect.Streams;
 import io.vantage.apps.facts.SegmentVlan;
 import io.vantage.apps.facts.VlanChange;
@@ -9,6 +8,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
 import io.vantage.model.layout.Stage;
 import io.vantage.network.ClosedSwitch;
+import io.vantage.network.names.PortRef;
 import io.vantage.network.topology.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -149,7 +149,8 @@ record Rollout(DesiredMembership from, DesiredMembership via, DesiredMembership 
 
   /** Reads the result of {@link #text}. */
   static Rollout read(String text) {
-    List<DesiredMembership> all = Stream.of(text.split("\n", -1)).map(DesiredMembership::read).toList();
+    List<DesiredMembership> all =
+        Stream.of(text.split("\n", -1)).map(DesiredMembership::read).toList();
     return new Rollout(all.get(0), all.get(1), all.get(2));
   }
 

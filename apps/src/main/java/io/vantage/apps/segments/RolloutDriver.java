@@ -87,7 +87,8 @@ final class RolloutDriver {
     if (stored.isEmpty() && store.exists()) {
       return;
     }
-    DesiredMembership lastTarget = stored.map(last -> last.rollout().to()).orElse(DesiredMembership.NONE);
+    DesiredMembership lastTarget =
+        stored.map(last -> last.rollout().to()).orElse(DesiredMembership.NONE);
     if (stored.map(Progress::isDone).orElse(true)
         && (!lastTarget.equals(target) || wereRulesDeleted(lastTarget))) {
       appliedVersion = 0;
@@ -105,9 +106,13 @@ final class RolloutDriver {
       appliedVersion = version;
       DesiredPhase currentPhase = stored.map(Progress::phase).orElse(guard.desiredPhase());
       boolean isEnabled =
-          stored.filter(last -> !last.isDone() || !lastTarget.equals(DesiredMembership.NONE)).isPresent();
+          stored
+              .filter(last -> !last.isDone() || !lastTarget.equals(DesiredMembership.NONE))
+              .isPresent();
       guard.enter(currentPhase);
-      facts.setDesired(() -> stored.stream().flatMap(last -> last.rollout().facts(last.isDone(), context.network().topology())));
+      facts.setDesired(() ->
+          stored.stream()
+              .flatMap(last -> last.rollout().facts(last.isDone(), context.network().topology())));
       reconciler.setDesired(
           (sw, topology) -> desiredRules(sw, topology, currentPhase, isEnabled),
           () -> stored.filter(last -> !last.isDone()).ifPresent(this::advance));
@@ -159,7 +164,8 @@ final class RolloutDriver {
       SwitchInfo sw, Topology topology, DesiredPhase currentPhase, boolean isEnabled) {
     NetworkView view = context.network();
     if (isEnabled) {
-      return new SegmentRules(sw, guard.resolve(currentPhase, topology)).desiredRules(context, topology);
+      return new SegmentRules(sw, guard.resolve(currentPhase, topology))
+          .desiredRules(context, topology);
     }
     return view.groups(sw.id()).stream()
             .anyMatch(entry -> entry.group().owner().equals(Segments.NAME))

@@ -33,7 +33,12 @@ final class RolloutStore {
    * @param version the version of the stored header
    */
   record Progress(
-      String name, int parts, Rollout rollout, List<DesiredPhase> phases, int phaseIndex, long version) {
+      String name,
+      int parts,
+      Rollout rollout,
+      List<DesiredPhase> phases,
+      int phaseIndex,
+      long version) {
     DesiredPhase phase() {
       return phases.get(Math.min(phaseIndex, phases.size() - 1));
     }

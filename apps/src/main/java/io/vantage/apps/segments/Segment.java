@@ -1,12 +1,11 @@
 package io.vantage.apps.segments;
 
-import io.vantage.network.names.PortRef;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.support.SettingLine;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
+import io.vantage.network.names.PortRef;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -20,11 +19,7 @@ import java.util.stream.Stream;
  * @param hosts hosts whose untagged frames belong to it, at any port
  */
 record Segment(
-    String name,
-    int vlan,
-    Set<PortRef> ports,
-    Set<PortRef> trunks,
-    Set<MacAddress> hosts) {
+    String name, int vlan, Set<PortRef> ports, Set<PortRef> trunks, Set<MacAddress> hosts) {
   static final int MAX_VLAN = 4094;
 
   private static final Set<String> KEYS = Set.of("ports", "trunks", "hosts", "vlan");
@@ -63,10 +58,11 @@ record Segment(
   /** Checks the segment against the network. */
   void check(Findings findings) {
 
-    for (PortRef port :
-        new TreeSet<>(Stream.concat(ports.stream(), trunks.stream()).toList())) {
+    for (PortRef port : new TreeSet<>(Stream.concat(ports.stream(), trunks.stream()).toList())) {
 
-      findings.findPort(port).flatMap(findings::peerPortOf)
+      findings
+          .findPort(port)
+          .flatMap(findings::peerPortOf)
           .ifPresent(peer ->
               findings.warn(
                   "port "

@@ -1,12 +1,11 @@
 package io.vantage.apps.segments;
 
-import java.util.Map;
-import io.vantage.model.Port;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
+import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
@@ -19,6 +18,7 @@ import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -60,7 +60,8 @@ final class SegmentGuard implements PacketInterceptor {
   /** Resolves the ports of a phase. Each packet needs that, so it is done once for each change. */
   @SuppressWarnings("ReferenceEquality") // Both are immutable, and too large to compare.
   Phase resolve(DesiredPhase phase, Topology topology) {
-    Optional<Resolved> last = resolved.filter(each -> each.desired == phase && each.ports == topology.ports());
+    Optional<Resolved> last =
+        resolved.filter(each -> each.desired == phase && each.ports == topology.ports());
     if (last.isEmpty()) {
       last = Optional.of(new Resolved(phase, topology.ports(), phase.resolve(topology)));
       resolved = last;

@@ -1,12 +1,12 @@
 package io.vantage.apps.support;
 
-import io.vantage.network.names.PortRef;
 import static com.google.common.base.Preconditions.checkArgument;
 import static io.vantage.northbound.InvalidSettingException.checkSetting;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Spelling;
+import io.vantage.network.names.PortRef;
 import io.vantage.northbound.InvalidSettingException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -27,7 +27,9 @@ public record PortRef(DatapathId dpid, String port) implements Comparable<PortRe
 
   /** Refers to a port by its name, or by its number if that has not the form of a name. */
   public static PortRef byName(Port port) {
-    return isName(port.name()) ? new PortRef(port.dpid(), port.name()) : byNumber(port.connectPoint());
+    return isName(port.name())
+        ? new PortRef(port.dpid(), port.name())
+        : byNumber(port.connectPoint());
   }
 
   /** Returns all references that stand for a port now. The one by name comes first. */

@@ -1,16 +1,15 @@
 package io.vantage.server.admin;
 
-import io.vantage.network.names.PortRef;
-import io.vantage.model.ConnectPoint;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import io.vantage.model.PortNumbers;
 import io.vantage.network.names.Names;
 import io.vantage.network.names.NetworkNames;
+import io.vantage.network.names.PortRef;
 import io.vantage.server.api.HostName;
 import java.net.InetAddress;
 import java.util.List;
@@ -132,7 +131,9 @@ public record SettingNames(HostFinder hosts) {
   }
 
   private PortRef refOf(String given, ConnectPoint port) {
-    return PortRef.isName(given) ? PortRef.allOf(port, hosts.state().topology()).getFirst() : PortRef.byNumber(port);
+    return PortRef.isName(given)
+        ? PortRef.allOf(port, hosts.state().topology()).getFirst()
+        : PortRef.byNumber(port);
   }
 
   private static String shortId(DatapathId dpid) {

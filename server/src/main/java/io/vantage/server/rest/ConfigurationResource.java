@@ -20,6 +20,7 @@ import io.vantage.server.api.schema.Tagged;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.Secrets;
 import io.vantage.server.apps.supervisor.DesiredApp;
+import io.vantage.server.switches.PortSetting;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,6 +66,11 @@ record ConfigurationResource(
       seer.requireStrategy("value", request.value());
     } else if (key.name().equals(GatewayMode.KEY)) {
       requireFreeSwitches(request.value());
+    }
+    try {
+      PortSetting.check(key.name(), request.value());
+    } catch (IllegalArgumentException e) {
+      throw ApiException.badRequest("value", e.getMessage());
     }
     if (version.isPresent()) {
       return replace(key.name(), version.get(), Optional.of(request.value()));

@@ -11,6 +11,7 @@ import io.vantage.cluster.Replica;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Delays;
+import io.vantage.server.admin.PortSettings;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.admin.SettingNames;
 import io.vantage.server.api.ApiException;
@@ -176,7 +177,10 @@ public final class RestServer implements AutoCloseable {
         ConcurrencyLimit.of(CounterResource.MAX_STREAMS, "subscribers already follow the counters");
 
     router.add("switches", SwitchApi.class, switchResource);
-    router.add("ports", PortApi.class, new PortResource(state, admin.requests, admin.queues));
+    router.add(
+        "ports",
+        PortApi.class,
+        new PortResource(state, new PortSettings(state, admin.requests, admin.queues)));
     router.add(
         "topology",
         TopologyApi.class,

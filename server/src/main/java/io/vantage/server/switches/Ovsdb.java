@@ -4,12 +4,15 @@ import com.google.common.io.ByteStreams;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,16 +24,18 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A short session with the database of Open vSwitch (RFC 7047). Its methods block. The session
- * closes itself before the server would expect an echo reply, so it does not implement echoes. This
- * class is not thread-safe.
+ * closes itself after a few seconds, unless it {@linkplain #monitor monitors} a table. Only {@link
+ * #close} is thread-safe.
  */
 final class Ovsdb implements Closeable {
   static final Duration SESSION_TIMEOUT = Duration.ofSeconds(4);
 
+  static final int PORT = 6640;
   private static final int MAX_BYTES = 16 << 20;
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -40,6 +45,7 @@ final class Ovsdb implements Closeable {
 
   private final SocketChannel socket;
   private final InputStream in;
+  private volatile boolean isMonitoring;
 
   Ovsdb(SocketAddress address) throws IOException {
     socket =
@@ -47,9 +53,51 @@ final class Ovsdb implements Closeable {
             ? SocketChannel.open(StandardProtocolFamily.UNIX)
             : SocketChannel.open();
     CompletableFuture.delayedExecutor(SESSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(this::close);
+        .execute(() -> {
+          if (!isMonitoring) {
+            close();
+          }
+        });
     socket.connect(address);
     in = ByteStreams.limit(Channels.newInputStream(socket), MAX_BYTES);
+  }
+
+  /** Returns where the database of a switch may be: on this machine, or at the switch's address. */
+  static List<SocketAddress> addresses(Path socket, InetAddress origin) {
+    return List.of(UnixDomainSocketAddress.of(socket), new InetSocketAddress(origin, PORT));
+  }
+
+  /**
+   * Calls a listener at once, and after each change of some columns (section 4.1.5). Returns when
+   * the session has ended.
+   */
+  void monitor(String table, List<String> columns, Runnable listener) throws IOException {
+    List<?> parameters = List.of("Open_vSwitch", 0, Map.of(table, Map.of("columns", columns)));
+    write(Map.of("method", "monitor", "params", parameters, "id", 0));
+    try (MappingIterator<JsonNode> messages = JSON.readerFor(JsonNode.class).readValues(in)) {
+      while (messages.hasNextValue()) {
+        JsonNode message = messages.nextValue();
+        if (message.path("method").asString("").equals("echo")) {
+          write(
+              Map.of(
+                  "result",
+                  message.path("params"),
+                  "error",
+                  JSON.nullNode(),
+                  "id",
+                  message.path("id")));
+        } else if (isMonitoring || message.path("result").isObject()) {
+          isMonitoring = true;
+          listener.run();
+        }
+      }
+    } catch (JacksonException e) {
+      throw new IOException(e.getOriginalMessage(), e);
+    }
+  }
+
+  private void write(Map<String, ?> message) throws IOException {
+    socket.write(ByteBuffer.wrap(JSON.writeValueAsBytes(message)));
   }
 
   /**
@@ -60,8 +108,7 @@ final class Ovsdb implements Closeable {
   JsonNode transact(List<Map<String, ?>> operations) throws IOException {
     List<Object> parameters = new ArrayList<>(operations);
     parameters.add(0, "Open_vSwitch");
-    Map<String, ?> request = Map.of("method", "transact", "params", parameters, "id", 0);
-    socket.write(ByteBuffer.wrap(JSON.writeValueAsBytes(request)));
+    write(Map.of("method", "transact", "params", parameters, "id", 0));
     JsonNode response = read();
     if (!response.path("result").isArray()) {
       throw new IOException("no answer of a database");

@@ -122,13 +122,8 @@ final class QosTables {
         / 1000;
   }
 
-  /**
-   * Replaces the queues of a port, and waits until the switch has applied the change.
-   *
-   * @param portKbps the total rate of the port. It overrides {@link PortQueue#portKbps} of the
-   *     queues.
-   */
-  void replace(int number, List<PortQueue> queues, long portKbps) throws IOException {
+  /** Throws a {@link RefusedException} if Vantage has not created the queues of a port. */
+  void requireOwnQueues(int number) {
     JsonNode port = ports.get(number);
     if (!referencedRows(port, "qos", "QoS").allMatch(QosTables::isOwnedByVantage)) {
       throw new RefusedException(
@@ -137,6 +132,16 @@ final class QosTables {
               + port.path("name").asString("")
               + " qos");
     }
+  }
+
+  /**
+   * Replaces the queues of a port, and waits until the switch has applied the change.
+   *
+   * @param portKbps the total rate of the port. It overrides {@link PortQueue#portKbps} of the
+   *     queues.
+   */
+  void replace(int number, List<PortQueue> queues, long portKbps) throws IOException {
+    JsonNode port = ports.get(number);
     List<Map<String, ?>> steps = new ArrayList<>();
     steps.add(await("Port", whereRowIs(port), List.of(Map.of("qos", port.path("qos"))), "qos", 0));
     List<Object> queuesById = new ArrayList<>();

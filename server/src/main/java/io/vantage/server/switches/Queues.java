@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -36,7 +37,7 @@ import java.util.function.Function;
 public final class Queues {
   private static final Rpc<QueueRequest, QueueResponse> QUEUES =
       Rpc.of("queue-request", QueueRequest.class, QueueResponse.class);
-  private static final int OVSDB_PORT = 6640;
+
   private static final int MAX_WAITING = 48;
   private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
@@ -47,9 +48,10 @@ public final class Queues {
   /** Lists the queues of a switch. The port only identifies the switch. */
   private record ListQueues(Port port) implements QueueRequest {}
 
-  private record PutQueue(Port port, PortQueue queue) implements QueueRequest {}
+  /** Lists them too, but is refused if others have set up the queues of the port. */
+  private record CheckPort(Port port) implements QueueRequest {}
 
-  private record RemoveQueue(Port port, int id) implements QueueRequest {}
+  private record SetQueues(Port port, List<PortQueue> queues) implements QueueRequest {}
 
   private sealed interface QueueResponse {}
 
@@ -108,22 +110,23 @@ public final class Queues {
   }
 
   /**
-   * Adds or replaces a queue. The total rate of the port changes only if the queue specifies one.
+   * Reads the queues as {@link #list} does, but fails unless Vantage may change those of a port.
    */
-  public CompletableFuture<QueuesFound> put(Port port, PortQueue queue) {
-    return send(new PutQueue(port, queue));
+  public CompletableFuture<QueuesFound> listForChange(Port port) {
+    return send(new CheckPort(port));
   }
 
-  /** Deletes a queue, if it exists. */
-  public CompletableFuture<QueuesFound> remove(Port port, int id) {
-    return send(new RemoveQueue(port, id));
+  /** Replaces all queues of a port, unless it has just these. They must agree on the total rate. */
+  public CompletableFuture<QueuesFound> set(Port port, List<PortQueue> queues) {
+    return send(new SetQueues(port, queues));
   }
 
   private CompletableFuture<QueuesFound> send(QueueRequest request) {
     DatapathId dpid = request.port().dpid();
     CompletableFuture<QueueResponse> response =
         completedFuture(new NoDatabase("it is not connected"));
-    for (ReplicaId replica : replicas.apply(dpid)) {
+    // All replicas ask in the same order, so that one thread makes the changes of a switch.
+    for (ReplicaId replica : replicas.apply(dpid).stream().sorted().toList()) {
       response =
           response.thenCompose(last ->
               last instanceof NoDatabase
@@ -143,15 +146,17 @@ public final class Queues {
     InetAddress origin =
         origins.apply(request.port().dpid()).orElse(InetAddress.getLoopbackAddress());
     List<String> failures = new ArrayList<>();
-    for (SocketAddress address :
-        List.of(UnixDomainSocketAddress.of(socket), new InetSocketAddress(origin, OVSDB_PORT))) {
+    for (SocketAddress address : Ovsdb.addresses(socket, origin)) {
       try (Ovsdb database = new Ovsdb(address)) {
-        return serve(request, new QosTables(database, request.port()));
+        return serve(
+            request,
+            new QosTables(database, request.port()),
+            address instanceof UnixDomainSocketAddress);
       } catch (RefusedException e) {
         return new QueuesRefused(e.getMessage());
       } catch (IOException e) {
         String location =
-            address instanceof InetSocketAddress ? "port " + OVSDB_PORT : socket.toString();
+            address instanceof InetSocketAddress ? "port " + Ovsdb.PORT : socket.toString();
         failures.add(location + ": " + Objects.requireNonNullElse(e.getMessage(), "no answer"));
       }
     }
@@ -159,21 +164,23 @@ public final class Queues {
         ("queues need the database of Open vSwitch, which no replica reaches (%s). On the machine of"
                 + " the switch, type: sudo ovs-appctl -t ovsdb-server ovsdb-server/add-remote ptcp:%d:%s"
                 + " (whoever can reach that port then controls Open vSwitch)")
-            .formatted(String.join(". ", failures), OVSDB_PORT, InetAddresses.toUriString(origin)));
+            .formatted(String.join(". ", failures), Ovsdb.PORT, InetAddresses.toUriString(origin)));
   }
 
-  private static QueuesFound serve(QueueRequest request, QosTables tables) {
+  private static QueuesFound serve(
+      QueueRequest request, QosTables tables, boolean isOnThisMachine) {
     int port = request.port().number();
-    List<PortQueue> queues = tables.of(port);
-    long portKbps = queues.stream().mapToLong(PortQueue::portKbps).findFirst().orElse(0);
+    if (!(request instanceof ListQueues)) {
+      tables.requireOwnQueues(port);
+      if (isOnThisMachine && tables.of(port).isEmpty()) {
+        LinkShaping.requireNone(request.port().name());
+      }
+    }
     try {
-      if (request instanceof PutQueue put) {
-        queues.removeIf(queue -> queue.id() == put.queue.id());
-        queues.add(put.queue);
-        tables.replace(port, queues, put.queue.portKbps() > 0 ? put.queue.portKbps() : portKbps);
-      } else if (request instanceof RemoveQueue remove
-          && queues.removeIf(queue -> queue.id() == remove.id)) {
-        tables.replace(port, queues, portKbps);
+      if (request instanceof SetQueues set
+          && !Set.copyOf(set.queues).equals(Set.copyOf(tables.of(port)))) {
+        tables.replace(
+            port, set.queues, set.queues.stream().mapToLong(PortQueue::portKbps).max().orElse(0));
       }
     } catch (IOException e) {
       // Do not report this as a missing database. The change may have been applied, so no other

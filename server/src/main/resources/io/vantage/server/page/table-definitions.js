@@ -85,7 +85,8 @@ export function defineTables(network) {
         ["leads to", port => [...peerOf(port), ...hostsAt(port).map(host => network.hostName(host))].join(", ")],
         ...["received", "sent"].map(way => [way, port => network.counters.rate(port, way), rate => bits(rate)])],
       buttons: port => [button(port.up ? "Disable" : "Enable", network.locationName(port), self => send(self,
-        `${network.locationName(port)} is ${port.up ? "disabled" : "enabled"}`, "PUT", `switches/${port.dpid}/ports/${port.port}/state`, { enabled: !port.up }))],
+        `${network.locationName(port)} is ${port.up ? "disabled" : "enabled"}`, "PUT",
+        `switches/${port.dpid}/ports/${/^[a-z][\w.-]*$/i.test(port.name) ? port.name : port.port}/state`, { enabled: !port.up }))],
     },
     links: {
       load: async () => (await list("links", "?all=true")).map(link => ({ ...link, dpid: link.from.dpid })),

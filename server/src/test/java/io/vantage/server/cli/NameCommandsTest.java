@@ -1,18 +1,24 @@
 package io.vantage.server.cli;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkCommand;
+import io.vantage.runtime.apps.Apps;
+import io.vantage.server.apps.PortNameMigration;
 import io.vantage.server.rest.TestApi;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +122,42 @@ class NameCommandsTest {
     String path = "/api/v1/apps/" + app + "/settings";
     api.send("POST", path, "{\"%s\": [\"%s\"]}".formatted(setting, line));
     assertThat(api.get(path).path(setting).path(0).asString()).isEqualTo(stored);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "mirror   | mirrors  | switch=s1@0x1 port=eth2@2 to=eth1@1 | switch=s1@0x1 port=eth2@eth2 to=eth1@eth1",
+        "segments | segments | a ports=s1/eth1@0x1/1,uplink@0x1/2  | a ports=s1/eth1@0x1/eth1,uplink@0x1/2"
+      })
+  void shouldLetThePortsInSettingsOfVersionOneFollowTheirNames(
+      String app, String setting, String old, String migrated) {
+    ScheduledExecutorService thread = Async.thread("migration");
+    try {
+      PortNameMigration.start(api.apps, api.network.view(), thread);
+
+      api.submit(
+          new NetworkCommand.SetConfiguration(
+              Apps.settingsKey(app), "{\"%s\": [\"%s\"]}".formatted(setting, old)));
+
+      await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              api.network.view().configuration().get(Apps.settingsKey(app)).contains(migrated));
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+
+  @Test
+  void shouldStoreADisabledPortAsItWasGiven() {
+    run("port disable 1 eth1");
+    assertThat(run("export").out()).contains("disabled.0000000000000001.eth1");
+    api.submit(new NetworkCommand.UpdatePorts(TestApi.S1, List.of(), List.of(1)));
+
+    assertThat(run("port enable 1 eth1").out()).contains("eth1 is enabled");
+    assertThat(run("export").out()).doesNotContain("disabled");
   }
 
   @ParameterizedTest

@@ -133,7 +133,7 @@ public final class TestApi implements AutoCloseable {
   private final Identity identity;
   private final RestServer server;
   private final Dispatcher dispatcher;
-  private final AppControl apps;
+  public final AppControl apps;
   private final Path jars = directory();
   private final HttpClient http = HttpClient.newHttpClient();
   private final AtomicInteger questions = new AtomicInteger();

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Lists ports, enables and disables them, and configures their queues. */
-@Description("Ports and their queues. The switches store these settings, and the cluster does not.")
+@Description("Ports and their queues. The cluster stores these settings, and puts them back.")
 public interface PortApi {
+  String PORT = "Number or name of the port. A setting that is made by name follows that name.";
   String NEEDS_OVSDB =
       "Needs the database of Open vSwitch. If no replica can reach that database, the"
           + " error message says how to allow it.";
@@ -89,9 +90,10 @@ public interface PortApi {
   @Route(
       value = "PUT switches/{dpid}/ports/{port}/state",
       notes =
-          "Responds when the switch has confirmed. A switch that restarts may enable the port again.")
+          "Responds when the switch has confirmed. A disabled port stays so when it or its switch returns.")
   @Description("Enables or disables a port")
-  PortStateResponse setStateOfPort(DatapathId dpid, PortNumber port, @Body PortStateRequest state);
+  PortStateResponse setStateOfPort(
+      DatapathId dpid, @Description(PORT) String port, @Body PortStateRequest state);
 
   @Route(value = "GET switches/{dpid}/queues", waits = true, notes = NEEDS_OVSDB, errors = 409)
   @Description("Lists the queues of a switch")
@@ -101,7 +103,7 @@ public interface PortApi {
   @Description("Adds or replaces a queue")
   QueueChangeResponse putQueue(
       DatapathId dpid,
-      PortNumber port,
+      @Description(PORT) String port,
       @Description("Queue ID.") @Bounds(max = MAX_QUEUE) int queue,
       @Body QueueRates rates);
 
@@ -109,6 +111,6 @@ public interface PortApi {
   @Description("Deletes a queue")
   QueueChangeResponse removeQueue(
       DatapathId dpid,
-      PortNumber port,
+      @Description(PORT) String port,
       @Description("Queue ID.") @Bounds(max = MAX_QUEUE) int queue);
 }

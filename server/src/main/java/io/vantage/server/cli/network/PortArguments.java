@@ -1,6 +1,7 @@
 package io.vantage.server.cli.network;
 
 import io.vantage.model.DatapathId;
+import io.vantage.model.PortNumbers;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.cli.base.ApiOptions;
 import picocli.CommandLine.Parameters;
@@ -11,11 +12,11 @@ final class PortArguments {
   private String sw;
 
   @Parameters(index = "1", paramLabel = "PORT", description = "Number or name of the port.")
-  private String port;
+  String port;
 
-  /** Returns the number of the port. It asks the cluster if the user has given a name. */
-  PortNumber number(ApiOptions api) {
-    return new PortNumber(api.parse("PORT", () -> api.names().port(dpid(api), port)).port());
+  /** Describes the port of a response. A port that is away has no number. */
+  String describe(DatapathId dpid, PortNumber number) {
+    return dpid + "/" + (number.number() == PortNumbers.ANY ? port : number.toString());
   }
 
   DatapathId dpid(ApiOptions api) {

@@ -106,7 +106,7 @@ public final class PortCommands {
   @Command(
       description = {
         "Disables a port, so that traffic takes other paths.",
-        "The switch stores this state, so it may be lost when the switch restarts."
+        "It stays disabled when it or its switch returns."
       },
       footer = "  vantage port disable 1 2")
   static void disable(@Mixin ApiOptions api, @Mixin PortArguments port) {
@@ -116,10 +116,12 @@ public final class PortCommands {
   private static void setState(ApiOptions api, PortArguments port, boolean enabled) {
     PortStateResponse state =
         api.of(PortApi.class)
-            .setStateOfPort(port.dpid(api), port.number(api), new PortStateRequest(enabled));
+            .setStateOfPort(port.dpid(api), port.port, new PortStateRequest(enabled));
     api.print(
         state,
-        "port %s/%s is %s"
-            .formatted(state.dpid(), state.port(), state.enabled() ? "enabled" : "disabled"));
+        "port %s is %s"
+            .formatted(
+                port.describe(state.dpid(), state.port()),
+                state.enabled() ? "enabled" : "disabled"));
   }
 }

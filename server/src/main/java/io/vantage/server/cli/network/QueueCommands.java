@@ -62,8 +62,9 @@ public final class QueueCommands {
           Optional<Long> shared) {
     print(
         api,
+        port,
         api.of(PortApi.class)
-            .putQueue(port.dpid(api), port.number(api), id, new QueueRates(min, max, shared)),
+            .putQueue(port.dpid(api), port.port, id, new QueueRates(min, max, shared)),
         "set");
   }
 
@@ -74,13 +75,15 @@ public final class QueueCommands {
       @Mixin ApiOptions api,
       @Mixin PortArguments port,
       @Parameters(index = "2", paramLabel = "QUEUE", description = ID) int id) {
-    print(api, api.of(PortApi.class).removeQueue(port.dpid(api), port.number(api), id), "removed");
+    print(api, port, api.of(PortApi.class).removeQueue(port.dpid(api), port.port, id), "removed");
   }
 
-  private static void print(ApiOptions api, QueueChangeResponse queue, String done) {
+  private static void print(
+      ApiOptions api, PortArguments port, QueueChangeResponse queue, String done) {
     api.warn(queue.warnings());
     api.print(
         queue,
-        "queue %d of port %s/%s is %s".formatted(queue.id(), queue.dpid(), queue.port(), done));
+        "queue %d of port %s is %s"
+            .formatted(queue.id(), port.describe(queue.dpid(), queue.port()), done));
   }
 }
