@@ -445,6 +445,55 @@ class CompositionTest {
         .isGreaterThan(100);
   }
 
+  // ---- the state of a packet
+
+  /** Drops the datagrams to port 7 that open a connection. */
+  private static final String[] STATEFUL_FIREWALL = {
+    "priority=80,ip,ct_state=-trk,actions=ct(table=5)",
+    "priority=80,udp,udp_dst=7,ct_state=+trk+new,actions=drop"
+  };
+
+  @ParameterizedTest
+  @ValueSource(strings = {"udp,udp_dst=9,actions=count", "handle udp pass"})
+  void shouldLetAnAppThatRunsAloneTrackConnections(String other) {
+    start("firewall", STATEFUL_FIREWALL[0], STATEFUL_FIREWALL[1], other);
+
+    assertThat(List.of(send(7), send(8))).containsExactly(List.of(), List.of(RECEIVER));
+  }
+
+  @Test
+  void shouldLetAnAppThatRunsAloneReturnFromItsOwnPipeline() {
+    start(
+        "firewall",
+        "ip,ct_state=-trk,actions=goto_table:60",
+        "table=60,ip,actions=ct(table=5)",
+        STATEFUL_FIREWALL[1]);
+
+    assertThat(List.of(send(7), send(8))).containsExactly(List.of(), List.of(RECEIVER));
+  }
+
+  @ParameterizedTest
+  @MethodSource("orders")
+  void shouldKeepTheStateOfAConnectionWhileAHandlerHasThePacket(
+      String firewall, String other, boolean isFirst) {
+    startBoth(
+        isFirst, new Scripted(firewall, STATEFUL_FIREWALL), new Scripted(other, "handle udp pass"));
+
+    assertThat(List.of(send(7), send(8))).containsExactly(List.of(), List.of(RECEIVER));
+  }
+
+  @ParameterizedTest
+  @MethodSource("orders")
+  void shouldTrackConnectionsBesideAnAppThatForwards(
+      String firewall, String router, boolean isFirst) {
+    startBoth(
+        isFirst,
+        new Scripted(firewall, STATEFUL_FIREWALL),
+        new Scripted(router, "udp,actions=output:3"));
+
+    assertThat(List.of(send(7), send(8))).containsExactly(List.of(), List.of(3));
+  }
+
   // ---- a model of the promise
 
   private static final List<String> MATCHES = List.of("udp", "udp,udp_dst=7", "udp,udp_dst=8");

@@ -2,7 +2,10 @@ package io.vantage.datapath;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.BiMap;
+import com.google.common.collect.HashBiMap;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
@@ -10,6 +13,7 @@ import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
+import io.vantage.model.packet.Continuation;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.packet.Pipeline;
@@ -44,6 +48,8 @@ public final class Datapath {
   /** The usual number of flow tables. */
   public static final int TABLES = 254;
 
+  private static final int MAX_CONTINUATIONS = 4096;
+
   /** Receives the output of a datapath, on the event loop of the switch. */
   public interface Outlet {
     void transmit(int port, Frame frame);
@@ -77,6 +83,11 @@ public final class Datapath {
   private Optional<FlowRule> implicitMiss = Optional.empty();
   private Observer observer = new Observer() {};
   private final Map<Integer, TokenBucket> meters = new TreeMap<>();
+
+  /** Numbers the actions that paused packets have before them. Most packets have the same. */
+  private final BiMap<List<Action>, Long> continuations = HashBiMap.create();
+
+  private long lastContinuation;
 
   /**
    * Creates a datapath without rules.
@@ -216,6 +227,27 @@ public final class Datapath {
               packet.context(),
               packet.frame()));
     }
+
+    /** Like Open vSwitch, this switch does not say which rule has paused a packet. */
+    @Override
+    public void pause(PacketFields packet, List<Action> remaining) {
+      if (continuations.size() > MAX_CONTINUATIONS) {
+        continuations.clear();
+      }
+      byte[] pipeline =
+          Longs.toByteArray(continuations.computeIfAbsent(remaining, any -> ++lastContinuation));
+      outlet.packetIn(
+          new PacketIn(
+              dpid,
+              packet.inPort(),
+              PacketIn.NO_BUFFER,
+              PacketIn.ACTION,
+              0,
+              PacketIn.NO_COOKIE,
+              packet.context(),
+              packet.frame(),
+              Optional.of(new Continuation(pipeline, new byte[0]))));
+    }
   }
 
   // ---- messages
@@ -233,6 +265,7 @@ public final class Datapath {
         new Pipeline(new FrameContext(Frame.of(out.data())), out.inPort(), out.data())
             .apply(out.actions());
       }
+      case SwitchMessage.Resume resume -> resume(resume.packet());
       case SwitchMessage.DeleteByCookie clear ->
           removeIf(
               each -> (each.rule.cookie() & clear.mask()) == clear.cookie(),
@@ -248,6 +281,21 @@ public final class Datapath {
       }
       case SwitchMessage.MeterMod mod -> change(mod);
       default -> {}
+    }
+  }
+
+  private void resume(PacketIn packet) {
+    byte[] number = packet.continuation().orElseThrow().pipeline();
+    List<Action> remaining =
+        number.length == Long.BYTES
+            ? continuations.inverse().get(Longs.fromByteArray(number))
+            : null;
+    if (remaining != null) {
+      PacketFields fields = new PacketFields(packet.inPort(), 0, packet.data());
+      for (MatchField each : packet.context().fields()) {
+        fields = fields.with(each);
+      }
+      new Pipeline(new FrameContext(Frame.of(packet.data())), fields).apply(remaining);
     }
   }
 

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
  * drop      -->  load:1->DROPPED, goto_table:NEXT_APP
  * output:2  -->  resubmit(,DEFER), output:2
  * meter:7   -->  push:METER, set_field:7->METER
+ * ct(table=5)  -->  clear VISITED, ct(table=5), exit
  * }</pre>
  *
  * <p>The resubmission works like the call of a function. It visits the remaining apps, and returns
@@ -62,11 +63,27 @@ public record Composition(Mode mode, Set<Integer> asking) {
   public static final FieldSlice CLAIMANT = new FieldSlice(STATE, 8, 8);
 
   /** The number under which the controller remembers what that handler wants to do. */
-  public static final FieldSlice TICKET = new FieldSlice(STATE, 16, 16);
+  public static final FieldSlice TICKET = new FieldSlice(STATE, 16, 15);
+
+  /** The part of the {@link #STATE} that holds for only one pass through the apps. */
+  public static final FieldSlice PASS = new FieldSlice(STATE, 0, 31);
+
+  /** The bit of the {@link #STATE} which says that the watchers have got their copy. */
+  public static final long WATCHED = 1L << PASS.bits();
 
   private static final int SHARED_TABLE = Stage.FORWARDING.ordinal();
   private static final Action DEFER = new Action.Resubmit(AppStage.DEFER.number());
   private static final Action PUSH_METER = new Action.Push(METER);
+
+  /** Lets a packet begin its way through the apps again. Only a drop still counts. */
+  private static final List<Action> RESTART =
+      List.of(
+          new Action.SetField(VISITED.is(0)),
+          new Action.SetField(METER.is(0)),
+          Flag.HANDLED.set(false),
+          new Action.Load(
+              0,
+              new FieldSlice(STATE, Flag.MISSED.ordinal(), PASS.bits() - Flag.MISSED.ordinal())));
 
   /** How many apps use a switch. */
   public enum Mode {
@@ -89,7 +106,9 @@ public record Composition(Mode mode, Set<Integer> asking) {
     /** A handler forwards it, and no rule of a later app does. */
     CLAIMED,
     /** The last rule that waits may forward it. */
-    WON;
+    WON,
+    /** The switch has paused it for handlers, in the table that {@link #REQUESTER} holds. */
+    PAUSED;
 
     public long bit() {
       return 1L << ordinal();
@@ -154,16 +173,54 @@ public record Composition(Mode mode, Set<Integer> asking) {
 
   /** Returns whether a rule is in one of the tables that are combined. */
   public static boolean includes(FlowRule rule) {
-    return AppStage.isOwn(rule.table())
-        || (rule.table() == SHARED_TABLE
-            && !(rule.priority() == 0xffff && rule.key().equals(askKey(rule.dpid()))));
+    return AppStage.isOwn(rule.table()) || (rule.table() == SHARED_TABLE && !isEntry(rule));
+  }
+
+  /** Returns whether a rule prepares packets for the apps, before any rule of the shared table. */
+  private static boolean isEntry(FlowRule rule) {
+    return rule.table() == SHARED_TABLE
+        && rule.priority() == 0xffff
+        && rule.match().get(STATE).isPresent();
   }
 
   /** Returns whether a rule only leads packets from app to app. */
   public static boolean connectsApps(FlowRule rule) {
     return AppStage.combines(rule.table())
         || (AppStage.isOwn(rule.table()) && rule.isTableMiss())
-        || rule.key().equals(askKey(rule.dpid()));
+        || isEntry(rule);
+  }
+
+  /** Returns whether a rule only sends the watchers their copy of a packet. */
+  public static boolean sendsCopyToWatchers(FlowRule rule) {
+    return rule.table() == AppStage.NEXT_APP.number()
+        && rule.actions().contains(new Action.Output(PortNumbers.CONTROLLER));
+  }
+
+  /** Returns whether a stored rule may pause packets on its switch. */
+  public static boolean mayPause(FlowRule rule) {
+    return callsHandlers(rule) || isRequestOfHandler(rule);
+  }
+
+  private static boolean callsHandlers(FlowRule rule) {
+    return rule.table() == AppStage.HANDLERS.number()
+        && rule.actions().contains(new Action.Output(PortNumbers.CONTROLLER));
+  }
+
+  /** Only these rules match a reserved register in the table of an app. */
+  private static boolean isRequestOfHandler(FlowRule rule) {
+    return asks(rule) && rule.match().get(STATE).isPresent();
+  }
+
+  /**
+   * Returns the actions that pause a packet for handlers. Open vSwitch does not report the table of
+   * a paused packet, so a register holds it.
+   */
+  private static List<Action> pauseIn(int table) {
+    return List.of(
+        Flag.PAUSED.set(true),
+        new Action.SetField(REQUESTER.is(table)),
+        new Action.Pause(),
+        new Action.Resubmit(SHARED_TABLE));
   }
 
   /** Returns whether a rule is for the packets that its owner has no other rule for. */
@@ -184,7 +241,22 @@ public record Composition(Mode mode, Set<Integer> asking) {
   public static boolean forwards(FlowRule rule) {
     return !rule.drops()
         && !asks(rule)
+        && !tracks(rule)
         && !(passesOn(rule) && copies(rule) == rule.actions().size());
+  }
+
+  /**
+   * Returns whether a rule only looks up the connection of its packets, and returns them to the
+   * apps. It acts at once. Otherwise, an app that forwards would win, and so skip a firewall.
+   */
+  private static boolean tracks(FlowRule rule) {
+    return rule.actions().size() == 1
+        && rule.actions().getFirst() instanceof Action.Conntrack conntrack
+        && conntrack.table().orElse(0) == SHARED_TABLE
+        && !conntrack.commit()
+        && conntrack.nat().isEmpty()
+        && rule.gotoTable().isEmpty()
+        && rule.meter().isEmpty();
   }
 
   private static boolean passesOn(FlowRule rule) {
@@ -204,8 +276,14 @@ public record Composition(Mode mode, Set<Integer> asking) {
 
   /** Returns a rule in the form in which it is sent to the switch. */
   public FlowRule apply(FlowRule rule) {
-    if (mode == Mode.NO_APP || !includes(rule) || staysAsItIs(rule)) {
+    if (callsHandlers(rule) || (mode == Mode.ALONE && isRequestOfHandler(rule))) {
+      return rule.toBuilder().actions(pauseIn(rule.table())).build();
+    } else if (mode == Mode.NO_APP || !includes(rule) || staysAsItIs(rule)) {
       return rule;
+    } else if (tracks(rule)) {
+      List<Action> actions = new ArrayList<>(RESTART);
+      Collections.addAll(actions, rule.actions().getFirst(), new Action.Exit());
+      return rule.toBuilder().actions(actions).build();
     }
     int copies = copies(rule);
     List<Action> actions = new ArrayList<>(rule.actions().subList(0, copies));
@@ -243,6 +321,10 @@ public record Composition(Mode mode, Set<Integer> asking) {
       return found;
     }
     FlowRule.Builder rule = found.toBuilder();
+    if (Collections.indexOfSubList(found.actions(), RESTART) == 0
+        && found.actions().size() == RESTART.size() + 2) {
+      return rule.actions(found.actions().get(RESTART.size())).build();
+    }
     List<Action> actions = new ArrayList<>();
     for (Action action : found.actions()) {
       valueSet(action, METER).ifPresentOrElse(rule::meter, () -> actions.add(action));

@@ -21,6 +21,7 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowState;
+import io.vantage.network.Composition;
 import io.vantage.network.Confirmations;
 import io.vantage.network.Egress;
 import io.vantage.network.KnownLinks;
@@ -38,6 +39,7 @@ import io.vantage.runtime.apps.AppFailedException;
 import io.vantage.runtime.apps.AppSettingsReader;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.runtime.apps.MemoryGuard;
+import io.vantage.runtime.apps.PausedPackets;
 import io.vantage.runtime.apps.RemovedRules;
 import io.vantage.runtime.apps.RuntimeContext;
 import io.vantage.runtime.delivery.Backlog.OtherLeaderAction;
@@ -64,6 +66,7 @@ import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -276,6 +279,11 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         && apps.wantRemovals()) {
       removedRules.remember(flow.entry().rule());
     }
+    if (event instanceof NetworkEvent.FlowChanged flow
+        && Composition.mayPause(flow.entry().rule())) {
+      Optional.ofNullable(switches.handles.get(flow.entry().rule().dpid()))
+          .ifPresent(handle -> handle.channel.requestContinuations());
+    }
     if (event instanceof NetworkEvent.PartitionRestored) {
       switches.handles.values().forEach(SwitchHandle::egressChanged);
     }
@@ -355,6 +363,9 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     SwitchHandle before = switches.handles.put(channel.dpid(), handle);
     if (before != null) {
       before.retire();
+    }
+    if (!view.flows(channel.dpid(), entry -> Composition.mayPause(entry.rule())).isEmpty()) {
+      channel.requestContinuations();
     }
     handle.egressChanged();
     router.retry();
@@ -448,7 +459,10 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       apps.approve(received);
       return;
     }
-    PacketIn packet = from.version() == OpenFlowVersion.OF_1_0 ? withCookie(received) : received;
+    PacketIn packet =
+        from.version() == OpenFlowVersion.OF_1_0
+            ? withCookie(received)
+            : PausedPackets.withOrigin(received);
     reusedPorts.inspect(packet, from);
     PacketKind kind = PacketKind.of(packet);
     if (kind != PacketKind.ORDINARY && kind != PacketKind.COPY) {

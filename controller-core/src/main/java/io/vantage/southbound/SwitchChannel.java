@@ -109,6 +109,13 @@ public interface SwitchChannel {
   default void copyEventsTo(Consumer<byte[]> receiver) {}
 
   /**
+   * Asks the switch to send the continuations of the packets that it pauses. Open vSwitch then uses
+   * a format of its own for all packet-ins, which few tools can read. So call this only for a
+   * switch that pauses packets. May be called on any thread.
+   */
+  default void requestContinuations() {}
+
+  /**
    * Returns whether the switch is known to accept {@link #sendBundle}. The first call asks the
    * switch, and returns false. Call it on the event loop.
    */

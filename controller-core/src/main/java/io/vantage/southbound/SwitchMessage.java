@@ -1,6 +1,7 @@
 package io.vantage.southbound;
 
 import io.vantage.model.MacAddress;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
@@ -40,6 +41,13 @@ public sealed interface SwitchMessage {
   // The array is not copied, for speed.
   record PacketOut(int bufferId, int inPort, List<Action> actions, byte[] data)
       implements SwitchMessage {}
+
+  /**
+   * Lets a paused packet go on with all of its state (NXT_RESUME of Open vSwitch).
+   *
+   * @param packet has a continuation. The registers of its context replace those that it had
+   */
+  record Resume(PacketIn packet) implements SwitchMessage {}
 
   /** Adds, changes or deletes a group. */
   record GroupMod(Command command, Group group) implements SwitchMessage {}

@@ -4,6 +4,7 @@ import io.vantage.annotation.PublicApi;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Match;
+import java.util.Optional;
 
 /**
  * A packet that a switch sent to the controller.
@@ -16,6 +17,8 @@ import io.vantage.model.rule.Match;
  * @param context the fields that are not in the frame, such as the metadata and the tunnel ID.
  *     Those that are 0 are missing.
  * @param data the frame, starting with its Ethernet header. It must not be modified.
+ * @param continuation is present if the switch has paused the packet. Apps never get one, because
+ *     Vantage resumes their packets
  */
 // The array is not copied, for speed.
 @PublicApi
@@ -27,7 +30,8 @@ public record PacketIn(
     int table,
     long cookie,
     Match context,
-    byte[] data) {
+    byte[] data,
+    Optional<Continuation> continuation) {
   public static final int NO_BUFFER = -1;
   public static final long NO_COOKIE = -1;
   public static final int NO_MATCH = 0;
@@ -35,6 +39,19 @@ public record PacketIn(
 
   /** The packet's time to live has expired at an action that decrements it. */
   public static final int INVALID_TTL = 2;
+
+  /** Creates a packet-in that the switch has not paused. */
+  public PacketIn(
+      DatapathId dpid,
+      int inPort,
+      int bufferId,
+      int reason,
+      int table,
+      long cookie,
+      Match context,
+      byte[] data) {
+    this(dpid, inPort, bufferId, reason, table, cookie, context, data, Optional.empty());
+  }
 
   /** Creates a packet-in without a context. */
   public PacketIn(
@@ -44,16 +61,18 @@ public record PacketIn(
 
   /** Returns this packet without its buffer ID, for use on another connection. */
   public PacketIn withoutBuffer() {
-    return new PacketIn(dpid, inPort, NO_BUFFER, reason, table, cookie, context, data);
+    return new PacketIn(
+        dpid, inPort, NO_BUFFER, reason, table, cookie, context, data, continuation);
   }
 
   /** Returns a packet-in with another frame, as if it had arrived at the same port. */
   public PacketIn withData(byte[] frame) {
-    return new PacketIn(dpid, inPort, NO_BUFFER, reason, table, cookie, context, frame);
+    return new PacketIn(
+        dpid, inPort, NO_BUFFER, reason, table, cookie, context, frame, continuation);
   }
 
   public PacketIn withCookie(long value) {
-    return new PacketIn(dpid, inPort, bufferId, reason, table, value, context, data);
+    return new PacketIn(dpid, inPort, bufferId, reason, table, value, context, data, continuation);
   }
 
   public ConnectPoint receivedAt() {

@@ -8,6 +8,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
@@ -71,6 +72,15 @@ public final class Pipeline {
      * @param reason the reason as in {@link PacketIn}
      */
     void packetIn(Optional<FlowRule> rule, int reason, PacketFields packet);
+
+    /**
+     * Sends a packet to the controller, which may resume it.
+     *
+     * @param remaining the actions to {@linkplain Pipeline#apply apply} then
+     */
+    default void pause(PacketFields packet, List<Action> remaining) {
+      packetIn(Optional.empty(), PacketIn.ACTION, packet);
+    }
   }
 
   private final Tables tables;
@@ -82,6 +92,9 @@ public final class Pipeline {
   private int steps;
   private boolean dropped;
   private boolean hasExited;
+
+  /** Collects the actions that a pause has cut off, from the innermost rule outwards. */
+  private Optional<List<Action>> paused = Optional.empty();
 
   /** Open vSwitch still credits such a packet to the later rules, but sends it nowhere. */
   private boolean exceedsRate;
@@ -112,10 +125,27 @@ public final class Pipeline {
     runActionSet();
   }
 
+  /** Hands the packet to the controller, if an action has paused it. */
+  private void finishPause() {
+    if (paused.isPresent()) {
+      List<Action> remaining = paused.get();
+      if (!actionSet.isEmpty()) {
+        remaining.addFirst(new Action.WriteActions(actionSet));
+      }
+      paused = Optional.empty();
+      actionSet = List.of();
+      if (!exceedsRate) {
+        tables.pause(packet, remaining);
+      }
+    }
+  }
+
   private void runActionSet() {
+    finishPause();
     hasExited = false;
     if (!actionSet.isEmpty()) {
       execute(ActionSet.inOrder(actionSet));
+      finishPause();
     }
   }
 
@@ -132,6 +162,8 @@ public final class Pipeline {
           .ifPresent(meter -> exceedsRate = exceedsRate || !tables.admits(meter, packet.frame()));
       if (execute(found.get().actions())) {
         found.get().gotoTable().ifPresent(next -> lookup(next, packet));
+      } else if (paused.isPresent()) {
+        found.get().gotoTable().ifPresent(next -> paused.get().add(new Action.Resubmit(next)));
       }
     }
   }
@@ -146,8 +178,11 @@ public final class Pipeline {
 
   /** Applies a list of actions. Returns false if it has ended early. */
   private boolean execute(List<Action> actions) {
-    for (Action action : actions) {
-      if (dropped || !execute(action) || hasExited) {
+    for (int i = 0; i < actions.size(); i++) {
+      if (dropped || !execute(actions.get(i)) || hasExited) {
+        if (paused.isPresent()) {
+          paused.get().addAll(actions.subList(i + 1, actions.size()));
+        }
         return false;
       }
     }
@@ -176,6 +211,10 @@ public final class Pipeline {
       case Action.Pop pop ->
           packet = stack.isEmpty() ? packet : packet.with(pop.register().is(stack.pop()));
       case Action.Exit _ -> hasExited = true;
+      case Action.Pause _ -> {
+        paused = Optional.of(new ArrayList<>());
+        hasExited = true;
+      }
       case Action.ClearActions _ -> actionSet = List.of();
       case Action.WriteActions write ->
           actionSet = Stream.concat(actionSet.stream(), write.actions().stream()).toList();
@@ -239,6 +278,7 @@ public final class Pipeline {
     depth++;
     if (mayContinue()) {
       processing.run();
+      finishPause();
     }
     depth--;
     hasExited = false;

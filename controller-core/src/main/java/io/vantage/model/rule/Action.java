@@ -240,6 +240,12 @@ public sealed interface Action {
    */
   record Exit() implements Action {}
 
+  /**
+   * Sends the packet to the controller, and holds back all further actions until the controller
+   * resumes it. Vantage uses it for packet handlers, and refuses it in the rules of users.
+   */
+  record Pause() implements Action {}
+
   /** Returns whether this is one of the three instructions that may follow a rule's actions. */
   default boolean isInstruction() {
     return this instanceof ClearActions

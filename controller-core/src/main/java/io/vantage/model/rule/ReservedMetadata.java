@@ -26,6 +26,9 @@ public final class ReservedMetadata {
         checkUntouched(set.actions());
       }
       checkArgument(
+          !(action instanceof Action.Pause),
+          "Vantage reserves controller(pause). A packet handler with a match pauses its packets");
+      checkArgument(
           action.writtenField().filter(REGISTERS::contains).isEmpty(),
           "Vantage reserves reg8 to reg11. Use another register, such as reg0");
       checkArgument(

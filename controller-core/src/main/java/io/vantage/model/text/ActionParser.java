@@ -160,7 +160,11 @@ final class ActionParser {
     String value = clause.value();
     return switch (clause.name()) {
       case "output" -> List.of(output(value));
-      case "controller" -> List.of(toController(value.replaceFirst("^max_len=", "")));
+      case "controller" ->
+          List.of(
+              value.equals("pause")
+                  ? new Action.Pause()
+                  : toController(value.replaceFirst("^max_len=", "")));
       case "set_field" -> setField(value);
       case "load" -> List.of(load(split(value, "->", "load:VALUE->FIELD[FIRST..LAST]")));
       case "move" -> {

@@ -93,6 +93,8 @@ public final class ActionText {
           + ")";
     } else if (action instanceof Action.Conntrack conntrack) {
       return ConntrackText.text(conntrack);
+    } else if (action instanceof Action.Pause) {
+      return "controller(pause)";
     } else if (action instanceof Action.ClearActions) {
       return "clear_actions";
     } else if (action instanceof Action.WriteActions write) {

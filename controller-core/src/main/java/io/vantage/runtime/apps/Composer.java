@@ -163,7 +163,7 @@ public final class Composer implements InternalApp {
                     && !entry.meter().owner().equals(Stage.LIMITS.owner()))
             .map(entry -> entry.meter().id())
             .toList();
-    return new CompositionRules(sw.id(), tables, rules, meters)
+    return new CompositionRules(sw.id(), tables, rules, meters, List.of())
         .next(
             Maps.uniqueIndex(
                 context.rules().entries(sw.id(), entry -> Composition.connectsApps(entry.rule())),

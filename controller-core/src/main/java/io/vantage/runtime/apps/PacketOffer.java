@@ -23,8 +23,6 @@ import io.vantage.network.Composition.Flag;
 import io.vantage.northbound.PacketKind;
 import io.vantage.runtime.delivery.SwitchHandle;
 import io.vantage.southbound.Cookies;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -162,9 +160,7 @@ final class PacketOffer {
   }
 
   private long value(Field field) {
-    return packet.context().fields().isEmpty()
-        ? 0
-        : packet.context().get(field).map(MatchField::value).orElse(0L);
+    return PausedPackets.value(packet, field);
   }
 
   private boolean hasBit(Field register, Optional<Integer> table) {
@@ -306,10 +302,8 @@ final class PacketOffer {
     } else if (winner.isPresent()) {
       winner.get().send();
     } else if (source == Source.OWN_TABLE && isRequested()) {
-      resume(
-          Stage.FORWARDING.ordinal(),
-          Flag.HANDLED.set(true),
-          set(Composition.ASKED, AppStage.bit(packet.table())));
+      PausedPackets.resume(
+          packet, from, /* state= */ 0, /* visited= */ 0, AppStage.bit(packet.table()));
     }
   }
 
@@ -318,7 +312,7 @@ final class PacketOffer {
    * drop it. If a handler's decision stands, the switch says so, and {@link Apps#approve} sends it.
    */
   private void resumeBeforeApps() {
-    long state = Flag.HANDLED.bit();
+    long state = 0;
     if (isDropped) {
       state |= Flag.DROPPED.bit();
     } else if (winner.isPresent()) {
@@ -329,10 +323,7 @@ final class PacketOffer {
     // A handler comes before the lower priorities of its own app. But a rule that has sent it the
     // packet must still count it.
     long skipped = claimants & ~value(Composition.VISITED);
-    resume(
-        Stage.FORWARDING.ordinal(),
-        set(Composition.STATE, state),
-        set(Composition.VISITED, skipped));
+    PausedPackets.resume(packet, from, state, skipped, value(Composition.ASKED));
   }
 
   /** Returns false if no built-in app has requested the packet, or its switch cannot resume it. */
@@ -342,27 +333,16 @@ final class PacketOffer {
     if (sw == null || !sw.hasOvsExtensions()) {
       return false;
     }
-    Action resumed = set(Field.METADATA, value(Field.METADATA) | TableLayout.RESUMED_BIT);
-    return packet.table() == Stage.FORWARDING.ordinal()
-        ? resume(
-            packet.table(), resumed, Flag.HANDLED.set(true), set(Composition.VISITED, 0xffff_ffffL))
-        : resume(Math.min(packet.table(), sw.table(Stage.DESTINATIONS)), resumed);
-  }
-
-  /** Lets the packet continue in a table, with its metadata and registers. */
-  private boolean resume(int table, Action... marks) {
-    List<Action> actions = new ArrayList<>();
-    packet.context().fields().stream()
-        .filter(each -> each.field() == Field.METADATA || each.field().compareTo(Field.REG0) >= 0)
-        .filter(each ->
-            each.field() == Composition.ASKED || !ReservedMetadata.REGISTERS.contains(each.field()))
-        .forEach(register -> actions.add(new Action.SetField(register)));
-    Collections.addAll(actions, marks);
-    actions.add(new Action.Resubmit(table));
-    return from.packetOut(packet, actions);
-  }
-
-  private static Action set(Field field, long value) {
-    return new Action.SetField(field.is(value));
+    MatchField resumed = Field.METADATA.is(value(Field.METADATA) | TableLayout.RESUMED_BIT);
+    if (packet.table() != Stage.FORWARDING.ordinal()) {
+      int table = Math.min(packet.table(), sw.table(Stage.DESTINATIONS));
+      return PausedPackets.resubmit(packet, from, table, List.of(resumed));
+    }
+    long state = Flag.HANDLED.bit() | (value(Composition.STATE) & Composition.WATCHED);
+    return PausedPackets.resubmit(
+        packet,
+        from,
+        packet.table(),
+        List.of(resumed, Composition.STATE.is(state), Composition.VISITED.is(0xffff_ffffL)));
   }
 }

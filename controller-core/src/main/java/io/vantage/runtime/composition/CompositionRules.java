@@ -18,6 +18,7 @@ import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FieldSlice;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
@@ -46,10 +47,16 @@ import java.util.stream.IntStream;
  *     one wins
  * @param rules all rules of the switch that the {@link Composition} includes
  * @param meters the IDs of the meters that these rules may use
+ * @param watchRules the result of {@link #watchRule} for each request of a watcher
  */
 public record CompositionRules(
-    DatapathId dpid, List<Integer> tables, List<FlowRule> rules, List<Integer> meters) {
+    DatapathId dpid,
+    List<Integer> tables,
+    List<FlowRule> rules,
+    List<Integer> meters,
+    List<FlowRule> watchRules) {
   private static final int FIRST_VISIT_PRIORITY = 100;
+  private static final int WATCH_PRIORITY = 1000;
 
   /**
    * The order in which rules are added. They are removed in the reverse order. So no packet skips
@@ -118,21 +125,55 @@ public record CompositionRules(
 
   /** A change of the mode restarts the hard timeouts, so the shared mode stays while any runs. */
   private List<FlowRule> finalRules(boolean wasShared) {
-    if (tables.isEmpty()) {
+    if (tables.isEmpty() && watchRules.isEmpty()) {
       return List.of();
     }
     List<FlowRule.Builder> all = new ArrayList<>(visits());
     all.addAll(verdicts());
+    watchRules.forEach(rule -> all.add(rule.toBuilder()));
     boolean isShared =
         tables.size() > 1
             || (wasShared && rules.stream().anyMatch(rule -> rule.hardTimeoutSeconds() > 0))
             || rules.stream()
                 .anyMatch(rule -> !AppStage.isOwn(rule.table()) && !rule.isTableMiss());
-    if (isShared) {
+    if (tables.size() == 1 && !isShared) {
+      all.add(reentry(tables.getFirst()));
+    } else if (!tables.isEmpty()) {
       all.addAll(metering());
       all.addAll(requests());
     }
     return Lists.transform(all, FlowRule.Builder::build);
+  }
+
+  /**
+   * Returns the rule that sends the watchers a copy of some packets. It comes before the rules of
+   * all apps, and needs no table of its own, so a watcher leaves these rules as they are.
+   */
+  public static FlowRule watchRule(DatapathId dpid, Match match) {
+    return FlowRule.on(dpid)
+        .table(AppStage.NEXT_APP.number())
+        .priority(WATCH_PRIORITY)
+        .match(match.and(STATE.is(0, Composition.WATCHED)))
+        .cookie(PacketKind.REQUEST_COOKIE)
+        .purpose(Purpose.plumbing("packets that an app watches"))
+        .actions(
+            new Action.Output(PortNumbers.CONTROLLER),
+            new Action.Load(1, new FieldSlice(STATE, Composition.PASS.bits(), 1)),
+            resubmit(AppStage.NEXT_APP))
+        .build();
+  }
+
+  /**
+   * The rules of an app that runs alone bypass the verdict. So a packet that they send back, for
+   * example with {@code ct(table=5)}, still counts as seen by the app. This rule clears that.
+   */
+  private FlowRule.Builder reentry(int table) {
+    long decisions = Flag.DROPPED.bit() | CLAIMANT.mask().longValue();
+    FlowKey entry = Composition.askKey(dpid);
+    return rule(AppStage.NEXT_APP, entry.priority(), "an app sees it again")
+        .table(entry.table())
+        .match(VISITED.is(AppStage.bit(table)), STATE.is(0, decisions))
+        .actions(setState(0), set(VISITED, 0), new Action.Resubmit(entry.table()));
   }
 
   /** Each app has one rule that leads to it. The app that wins is visited last. */
@@ -180,11 +221,11 @@ public record CompositionRules(
             .actions(new Action.Output(PortNumbers.CONTROLLER), exit),
         rule(AppStage.VERDICT, 12, "a rule forwards it")
             .match(Flag.DEFERRED.is(true))
-            .actions(set(STATE, Flag.WON.bit()), set(VISITED, 0)),
+            .actions(setState(Flag.WON.bit()), set(VISITED, 0)),
         rule(AppStage.VERDICT, 11, "a table-miss rule drops it").match(Flag.MISSED.is(true)).drop(),
         rule(AppStage.VERDICT, 0, "no app drops or forwards it")
-            .actions(set(STATE, 0), set(VISITED, 0), new Action.Resubmit(Stage.SOURCES.ordinal())),
-        rule(AppStage.WINNER, 1, "this rule wins").match(Flag.WON.is(true)).actions(set(STATE, 0)),
+            .actions(setState(0), set(VISITED, 0), new Action.Resubmit(Stage.SOURCES.ordinal())),
+        rule(AppStage.WINNER, 1, "this rule wins").match(Flag.WON.is(true)).actions(setState(0)),
         rule(AppStage.WINNER, 0, "another app has decided").actions(exit));
   }
 
@@ -207,8 +248,8 @@ public record CompositionRules(
   }
 
   /**
-   * The handlers get a packet first, because the switch could not resume the rules that wait to
-   * forward it. The packet then returns, and meets each rule once.
+   * The handlers get a packet first, so that it needs only one pause for all of them. The packet
+   * then goes on, and meets each rule once.
    */
   private List<FlowRule.Builder> requests() {
     ListMultimap<Integer, FlowRule> asking =
@@ -280,6 +321,10 @@ public record CompositionRules(
 
   private static Action set(Field register, long value) {
     return new Action.SetField(register.is(value));
+  }
+
+  private static Action setState(long flags) {
+    return new Action.Load(flags, Composition.PASS);
   }
 
   private static Action resubmit(AppStage stage) {

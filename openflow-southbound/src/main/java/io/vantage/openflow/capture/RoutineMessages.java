@@ -8,6 +8,7 @@ import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.protocol.Commands;
+import io.vantage.openflow.protocol.Continuations;
 import io.vantage.openflow.protocol.Events;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
@@ -31,7 +32,7 @@ final class RoutineMessages {
 
   boolean isRoutine(byte[] bytes) {
     ByteBuf message = Unpooled.wrappedBuffer(bytes);
-    int type = MessageType.of(message);
+    int type = Continuations.isPacketIn(message) ? MessageType.PACKET_IN : MessageType.of(message);
     boolean isRoutine = classify(type, message);
     if (type == MessageType.BARRIER_REQUEST) {
       hasUnconfirmedCommand = false;

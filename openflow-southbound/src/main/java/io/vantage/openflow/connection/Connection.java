@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.Tls;
+import io.vantage.concurrent.Async;
 import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
@@ -321,6 +322,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   @Override
   public void copyEventsTo(Consumer<byte[]> receiver) {
     incoming.eventReceiver = Optional.of(receiver);
+    incoming.setContinuations(false);
+  }
+
+  @Override
+  public void requestContinuations() {
+    Async.tryExecute(eventLoop(), () -> incoming.setContinuations(true));
   }
 
   @Override

@@ -268,6 +268,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
           SwitchDescription description =
               Iterables.getFirst(descriptions.join(), SwitchDescription.UNKNOWN);
           connection.incoming.reportsLiveness = reportsLiveness(description);
+          connection.incoming.hasPacketInFormats = description.hardware().equals("Open vSwitch");
           found.forEach(this::apply);
           complete(
               features,

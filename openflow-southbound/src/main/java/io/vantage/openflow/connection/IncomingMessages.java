@@ -6,6 +6,7 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.openflow.protocol.Continuations;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.Events;
 import io.vantage.openflow.protocol.MessageType;
@@ -33,14 +34,30 @@ final class IncomingMessages {
    */
   boolean reportsLiveness;
 
+  /** Whether the switch is an Open vSwitch, which sends continuations only on request. */
+  boolean hasPacketInFormats;
+
+  private boolean getsContinuations;
+
   IncomingMessages(Connection connection) {
     this.connection = connection;
+  }
+
+  /** Chooses the format of packet-ins. An external controller always gets the standard one. */
+  void setContinuations(boolean areWanted) {
+    boolean next = areWanted && hasPacketInFormats && eventReceiver.isEmpty();
+    if (next != getsContinuations) {
+      getsContinuations = next;
+      connection.transactions.send(
+          (xid, out) -> Continuations.writeSetFormat(connection.version(), next, xid, out));
+    }
   }
 
   /** Handles a message and releases it. */
   void read(ByteBuf message) {
     try {
-      int type = MessageType.of(message);
+      int type =
+          Continuations.isPacketIn(message) ? MessageType.PACKET_IN : MessageType.of(message);
       if (MessageType.isAnswer(type) && connection.transactions.isProgress(message)) {
         connection.liveness.answered();
       }

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vantage.cluster.Rpc;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.openflow.protocol.Continuations;
 import io.vantage.openflow.protocol.MessageType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -164,7 +165,8 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
           && MessageType.xid(message) == ECHO_XID) {
         missedEchoes = 0;
         roundTrips.accept(Duration.ofNanos(System.nanoTime() - echoSentNanos));
-      } else if (MessageType.isAnswer(MessageType.of(message))) {
+      } else if (MessageType.isAnswer(MessageType.of(message))
+          && !Continuations.isPacketIn(message)) {
         // The switch is alive, and busy with the leader's requests.
         missedEchoes = Math.min(missedEchoes, 1);
       }

@@ -68,6 +68,8 @@ public final class Commands {
           MessageType.begin(version, MessageType.PACKET_OUT, xid, out);
           write(packet, v10, out);
         }
+        case SwitchMessage.Resume resume ->
+            Continuations.write(version, Continuations.RESUME, resume.packet(), xid, out);
         case DeleteByCookie clear -> {
           check(!v10 || clear.equals(DeleteByCookie.ALL), "OpenFlow 1.0 has no cookie masks");
           MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
@@ -121,6 +123,12 @@ public final class Commands {
       return readMeterMod(in, dpid);
     } else if (type == MessageType.PORT_MOD && !v10) {
       return readPortMod(in);
+    } else if (Continuations.isResume(message)) {
+      PacketIn packet = Continuations.read(message, dpid);
+      if (packet.continuation().isEmpty()) {
+        throw new MalformedMessageException("resumption without a continuation");
+      }
+      return new SwitchMessage.Resume(packet);
     }
     throw new UnsupportedFeatureException("message " + type);
   }

@@ -28,6 +28,10 @@ public final class Events {
   // ---- packet-in (OpenFlow 1.3, section A.4.1; 1.0, section 5.4.1)
 
   public static void write(OpenFlowVersion version, PacketIn packet, ByteBuf out) {
+    if (packet.continuation().isPresent()) {
+      Continuations.write(version, Continuations.PACKET_IN2, packet, 0, out);
+      return;
+    }
     int start = MessageType.begin(version, MessageType.PACKET_IN, 0, out);
     out.writeInt(packet.bufferId()).writeShort(packet.data().length);
     if (version == OpenFlowVersion.OF_1_0) {
@@ -44,7 +48,9 @@ public final class Events {
   /** Reads a packet-in. It allocates only the result, because packet-ins are very frequent. */
   public static PacketIn packetIn(ByteBuf message, DatapathId dpid) {
     int start = message.readerIndex();
-    if (MessageType.isVersion10(message)) {
+    if (message.getByte(start + MessageType.TYPE_INDEX) == MessageType.EXPERIMENTER) {
+      return Continuations.read(message, dpid);
+    } else if (MessageType.isVersion10(message)) {
       int inPort = PortNumbers10.fromWire(message.getUnsignedShort(start + 14));
       int reason = message.getUnsignedByte(start + 16);
       byte[] data = data(message, start + DATA_OFFSET_10);
@@ -53,17 +59,21 @@ public final class Events {
     int match = start + MATCH_OFFSET_13;
     int length = Oxm.length(message, match);
     byte[] data = data(message, match + length + Oxm.padding(length) + 2);
-    int reason = message.getUnsignedByte(start + 14);
+
     return new PacketIn(
         dpid,
         Oxm.inPort(message, match + 4, match + length),
         message.getInt(start + 8),
-        // OpenFlow 1.4 has further reasons for actions in groups and elsewhere.
-        reason > PacketIn.INVALID_TTL ? PacketIn.ACTION : reason,
+        reason(message.getUnsignedByte(start + 14)),
         message.getUnsignedByte(start + 15),
         Cookies.withoutTag(message.getLong(start + 16)),
         Oxm.readPipelineFields(message, match + 4, match + length),
         data);
+  }
+
+  /** OpenFlow 1.4 has further reasons for actions in groups and elsewhere. */
+  static int reason(int onWire) {
+    return onWire > PacketIn.INVALID_TTL ? PacketIn.ACTION : onWire;
   }
 
   private static byte[] data(ByteBuf message, int from) {

@@ -78,7 +78,13 @@ public final class MessageText {
 
   /** Returns the name of a message's type in its version, such as {@code PACKET_IN}. */
   public static String type(ByteBuf message) {
-    String name = name(TYPES, MessageType.of(message));
+    String name =
+        switch (Continuations.subtype(message)) {
+          case Continuations.SET_PACKET_IN_FORMAT -> "SET_PACKET_IN_FORMAT";
+          case Continuations.PACKET_IN2 -> "PACKET_IN";
+          case Continuations.RESUME -> "RESUME";
+          default -> name(TYPES, MessageType.of(message));
+        };
     return MessageType.isVersion10(message)
         ? name.replace("MULTIPART", "STATS").replace("EXPERIMENTER", "VENDOR")
         : name;
@@ -105,6 +111,9 @@ public final class MessageText {
   }
 
   private static String decode(ByteBuf message, DatapathId dpid) {
+    if (Continuations.isPacketIn(message) || Continuations.isResume(message)) {
+      return text(Continuations.read(message, dpid));
+    }
     return switch (MessageType.of(message)) {
       case MessageType.HELLO -> "OpenFlow " + Hello.offered(message);
       case MessageType.ERROR ->

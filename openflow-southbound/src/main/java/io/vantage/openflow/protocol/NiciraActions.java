@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class NiciraActions {
 
-  private static final int NICIRA = 0x2320;
+  static final int NICIRA = 0x2320;
 
   private static final int RESUBMIT = 1;
   private static final int MOVE = 6;
@@ -35,6 +35,10 @@ final class NiciraActions {
   private static final int POP = 28;
   private static final int CONNTRACK = 35;
   private static final int NAT = 36;
+  private static final int CONTROLLER2 = 37;
+
+  /** The property NXAC2PT_PAUSE: its type, and the length of its header. */
+  private static final int PAUSE = 4 << 16 | 4;
 
   private static final int COMMIT = 1;
   private static final int FORCE = 2;
@@ -72,6 +76,8 @@ final class NiciraActions {
       bundle.members().forEach(port -> out.writeShort(PortNumbers10.toWire(port)));
     } else if (action instanceof Action.Conntrack conntrack) {
       write(conntrack, out);
+    } else if (action instanceof Action.Pause) {
+      begin(CONTROLLER2, out).writeZero(6).writeInt(PAUSE);
     } else if (ActionType.of(action).code() > ActionType.NICIRA) {
       begin(ActionType.of(action).code() - ActionType.NICIRA, out);
     } else {
@@ -154,11 +160,19 @@ final class NiciraActions {
       case POP -> new Action.Pop(readRegister(in));
       case BUNDLE -> readBundle(in);
       case CONNTRACK -> readConntrack(in);
+      case CONTROLLER2 -> readPause(in);
       default ->
           Actions.readListed(ActionType.NICIRA + subtype, in)
               .orElseThrow(
                   () -> new UnsupportedFeatureException("action " + subtype + " of Open vSwitch"));
     };
+  }
+
+  private static Action readPause(ByteBuf in) {
+    if (in.skipBytes(6).readableBytes() != 8 || in.readInt() != PAUSE) {
+      throw new UnsupportedFeatureException("controller with other options than pause");
+    }
+    return new Action.Pause();
   }
 
   private static Action readBundle(ByteBuf in) {

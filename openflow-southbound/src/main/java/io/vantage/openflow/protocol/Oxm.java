@@ -159,6 +159,27 @@ final class Oxm {
     return new Match(context.values().stream().filter(each -> each.value() != 0).toList());
   }
 
+  /** Appends some OXMs, with the registers of a context instead of their own. */
+  static void writeWithRegisters(ByteBuf oxms, Match context, ByteBuf out) {
+    while (oxms.isReadable()) {
+      int header = oxms.getInt(oxms.readerIndex());
+      ByteBuf oxm = oxms.readSlice(4 + (header & 0xff));
+      Field field = BY_CODE.get(header >>> 9);
+      if (field == null || !isRegister(field)) {
+        out.writeBytes(oxm);
+      }
+    }
+    for (MatchField each : context.fields()) {
+      if (isRegister(each.field())) {
+        write(each, out);
+      }
+    }
+  }
+
+  private static boolean isRegister(Field field) {
+    return field.compareTo(Field.REG0) >= 0 && field.compareTo(Field.REG15) <= 0;
+  }
+
   /** Returns the length of an ofp_match without its padding to a multiple of 8. */
   static int length(ByteBuf in, int start) {
     int length = in.getUnsignedShort(start + 2);

@@ -227,7 +227,7 @@ public class FaultySwitch extends PlainSwitch {
   }
 
   private static boolean isChange(SwitchMessage message) {
-    return !(message instanceof SwitchMessage.PacketOut);
+    return !(message instanceof SwitchMessage.PacketOut || message instanceof SwitchMessage.Resume);
   }
 
   private void forget(SwitchMessage message) {

@@ -29,6 +29,7 @@ import io.vantage.model.counters.EntryCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.openflow.protocol.Commands;
+import io.vantage.openflow.protocol.Continuations;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.Events;
 import io.vantage.openflow.protocol.MalformedMessageException;
@@ -318,7 +319,8 @@ final class EmulatedSwitch implements Datapath.Outlet {
           // The switch always sends whole packets, and for all reasons.
         }
         default -> {
-          if (controllers.isSlave(this)) {
+          // Like Open vSwitch, the switch lets a former master resume a packet.
+          if (controllers.isSlave(this) && !Continuations.isResume(message)) {
             throw new SwitchRefusedException(Errors.named("OFPBRC_IS_SLAVE"));
           }
           SwitchMessage command = Commands.read(message, dpid);

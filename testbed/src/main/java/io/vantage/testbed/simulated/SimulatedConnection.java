@@ -150,7 +150,8 @@ public final class SimulatedConnection implements SwitchChannel {
   }
 
   private Optional<SwitchError> execute(SwitchMessage message) {
-    if (roles.isSlave(this)) {
+    // Like Open vSwitch, the switch lets a former master resume a packet.
+    if (roles.isSlave(this) && !(message instanceof SwitchMessage.Resume)) {
       if (message instanceof SwitchMessage.PacketOut refused) {
         report(to -> to.packetOutRefused(this, refused));
       }
