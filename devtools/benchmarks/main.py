@@ -21,6 +21,7 @@ from pathlib import Path
 import link_failures
 import on_emulated_switches as emulated
 import on_openvswitch as real
+import python_apps
 import sickness
 import traffic
 from programs import (
@@ -64,7 +65,7 @@ BENCHMARKS = {
         Benchmark(
             emulated.packet_ins, functools.partial(Vantage, replicas=1, apps="learning-switch"), [TestController()]
         ),
-        Benchmark(emulated.python_apps, functools.partial(PythonApp, replicas=1, apps=""), [OsKen()]),
+        Benchmark(python_apps.python_apps, functools.partial(PythonApp, replicas=1, apps=""), [OsKen()]),
         Benchmark(real.ryu_apps, functools.partial(RyuOnVantage, apps=""), [RyuAlone()], [(0,), (20,)]),
         Benchmark(emulated.failover, NotStarted),
         Benchmark(real.rules, peers=[real.Ofctl(), real.Ofctl("--bundle")]),

@@ -110,8 +110,7 @@ def packet_ins(_: Program, seconds: float) -> Figures:
     yield "packet-ins per second, one outstanding on each switch", _packet_ins(16, 1, seconds)
 
 
-def python_apps(_: Program, seconds: float) -> Figures:
-    """a learning switch in Python, beside os-ken"""
+def python_learning_switch(seconds: float) -> Figures:
     yield "packet-ins per second in Python, 8 switches, 16 outstanding", _packet_ins(8, 16, seconds)
     yield "packet-ins per second in Python, one at a time", _packet_ins(1, 1, seconds)
 

@@ -33,7 +33,7 @@ from vantage_sdn import App
 app = App("firewall")
 seen = []
 app.on_switch(lambda switch: switch.connected and app.add_flow(switch, "{behaviours.DENIED}", "drop"))
-app.on_packet_in("icmp")(seen.append)
+app.on_packet_in("icmp", fail_closed=False)(seen.append)
 app.route("GET", "state")(lambda request: {{"pid": os.getpid(), "url": os.environ["VANTAGE_URL"], "seen": len(seen)}})
 app.run()
 '''
@@ -91,6 +91,25 @@ def test_should_keep_the_rules_of_a_crashed_app_until_it_is_stopped(net: RealNet
     assert behaviours.is_blocked(net, 80)
     assert "removed" in command("app", "stop", "firewall")
     assert behaviours.open_ports(net, 80) and "firewall" not in command("alarm", "list", check=False)
+
+
+def test_should_say_how_to_release_the_packets_of_a_killed_app(net: RealNetwork) -> None:
+    script = """from vantage_sdn import App
+app = App("gate")
+app.on_packet_in("udp,udp_dst=81")(lambda packet: None)
+app.watch_packets("udp")(lambda copy: None)
+app.run()"""
+    app = Program([sys.executable, "-c", script], PYTHONPATH=str(HOME / "python/src"))
+    app.expect("ready")
+    assert behaviours.open_ports(net, 81)
+    app.process.kill()
+    app.wait()
+
+    net.until(lambda: "To let them pass, run 'vantage app stop gate'" in command("alarm", "list", check=False))
+    assert behaviours.open_ports(net, 80) and behaviours.is_blocked(net, 81)
+    command("app", "stop", "gate")
+    await_convergence()
+    assert behaviours.open_ports(net, 81)
 
 
 def test_should_never_open_an_installed_firewall(net: RealNetwork, tmp_path: Path) -> None:

@@ -181,6 +181,7 @@ app.on_packet_in("udp,udp_dst=7", fail_closed=True)(lambda packet: packet.udp_ds
         for pid in copies("guard"):
             os.kill(pid, signal.SIGKILL)
         eventually(lambda: "guard has no working copy" in alarms(), "the alarm")
+        assert "To let them pass, run 'vantage app stop guard'" in alarms()
         for replica in "r1", "r2":
             kill_replica(replica)
         for replica in "r1", "r2":

@@ -179,7 +179,13 @@ def a_slow_route_does_not_hold_up_packets(net):
 def a_handler_that_fails_closed_drops_what_it_does_not_answer(net):
     app, hung = App("guard", deadline=0.5), threading.Event()
 
-    @app.on_packet_in("udp", fail_closed=True)
+    @app.on_packet_in("udp,udp_dst=83", fail_closed=False)
+    def advise(packet):
+        raise KeyError("a harmless mistake")
+
+    @app.on_packet_in("udp,udp_dst=80")
+    @app.on_packet_in("udp,udp_dst=81", fail_closed=True)
+    @app.on_packet_in("udp,udp_dst=82")
     async def guard(packet):
         if packet.udp_dst == 81:
             hung.set()
@@ -189,10 +195,36 @@ def a_handler_that_fails_closed_drops_what_it_does_not_answer(net):
 
     stop = net.start(app)
     app._on_failure = lambda error: None  # The kit would let the test fail.
-    assert open_ports(net, 80) and is_blocked(net, 82)
+    assert open_ports(net, 80, 83) == [80, 83] and is_blocked(net, 82)
     assert not net.reaches("h1", "h3", "udp/81", timeout=1.5) and hung.is_set()
     stop()
     net.until(lambda: not is_blocked(net, 81))
+
+
+def a_watcher_gets_one_copy_and_delays_nothing(net):
+    app, seen, may_return = App("watcher"), [], threading.Event()
+    app.watch_packets("udp,udp_dst=80")(lambda copy: seen.append((copy.switch, copy.udp_dst)))
+
+    @app.watch_packets("udp,udp_dst=81")
+    async def wait(copy):
+        await asyncio.to_thread(may_return.wait, 60)
+        seen.append((copy.switch, hasattr(copy, "drop")))
+
+    net.start(app)
+    assert open_ports(net, 80, 81) == [80, 81]
+    may_return.set()
+    net.until(lambda: len(seen) == 2)
+    assert seen == [(1, 80), (1, False)]
+
+
+def a_tracked_packet_keeps_its_state_in_a_handler(net):
+    firewall, other, seen = App("firewall"), App("other"), []
+    other.on_packet_in("udp")(seen.append)
+    net.start(firewall)
+    firewall.add_flows(1, "udp,ct_state=-trk,actions=ct(table=5)\nudp,udp_dst=81,ct_state=+trk+new,actions=drop")
+    assert open_ports(net, 80) and is_blocked(net, 81)
+    net.start(other)
+    assert open_ports(net, 80) and is_blocked(net, 81) and seen
 
 
 def an_app_serves_its_map_by_rest(net):
@@ -243,6 +275,8 @@ ALL = [
     a_standby_learns_that_it_takes_over_before_any_event,
     a_slow_route_does_not_hold_up_packets,
     a_handler_that_fails_closed_drops_what_it_does_not_answer,
+    a_watcher_gets_one_copy_and_delays_nothing,
+    a_tracked_packet_keeps_its_state_in_a_handler,
     an_app_serves_its_map_by_rest,
     an_intent_is_installed,
     a_small_load_is_not_zero,

@@ -102,6 +102,30 @@ def test_lets_a_packet_go_on_at_its_deadline():
         release.set()
 
 
+@pytest.mark.parametrize(
+    ("arguments", "advice"),
+    [
+        (lambda switch: {"goto_table": 15}, "Use the tables from 60"),
+        (lambda switch: {"table": switch.forwarding_table}, "Leave out the argument table"),
+    ],
+)
+def test_ends_a_program_that_needs_a_change(arguments, advice):
+    app = App("old")
+    app.on_switch(lambda switch: app.add_flow(switch, "ip", [], **arguments(switch)))
+    with Network("single,2"), pytest.raises(VantageError, match=f"needs a change.*{advice}"):
+        app.start()
+
+
+def test_leaves_a_watcher_out_of_a_trace():
+    app = App("watcher")
+    app.watch_packets(lambda copy: None)
+    with Network("linear,2", app, built_in=["forwarding"]) as net:
+        assert net.ping("h1", "h2", timeout=120)
+        net.settle()
+        trace = net.request("GET", "trace", **{"from": "h1", "to": "h2", "traffic": "tcp/22"})
+        assert trace["verdict"]["outcome"] == "works", trace["verdict"]["sentence"]
+
+
 def test_sends_an_answer_while_its_handler_goes_on():
     app, release = App("lingering", deadline=60), threading.Event()
     app.on_packet_in("eth_type=0x88b5")(lambda packet: (packet.output(2), release.wait(60)))

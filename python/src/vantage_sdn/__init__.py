@@ -24,7 +24,7 @@ from .model import (
     Switch,
     Table,
 )
-from .packet import Packet
+from .packet import Packet, PacketCopy
 from .rest import NotFound, Unavailable, VantageError
 from .routes import Request, Response
 
@@ -43,6 +43,7 @@ __all__ = [
     "Meter",
     "NotFound",
     "Packet",
+    "PacketCopy",
     "Port",
     "PortCounters",
     "Refusal",

@@ -17,7 +17,7 @@ import signal
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from typing import Any, Literal
 
 from .aio import AsyncClient
@@ -26,9 +26,11 @@ from .connection import Connection
 from .handlers import Handlers
 from .leftovers import Leftovers, Run, paths_of
 from .model import Actions, Flow, Frame, Host, Json, Refusal, RemovedFlow, Switch, switch_json
-from .packet import Packet, packet_out
+from .outdated import is_outdated
+from .packet import Packet, PacketCopy, packet_out
 from .rest import Unavailable, VantageError, backoff, log
 from .topology import KINDS, Topology
+from .watching import Copies
 from .websocket import Refused
 
 _DISCOVERY_SECONDS = 5.0
@@ -52,8 +54,9 @@ class App(Client, Handlers):
         url: as for `Client`.
         order: `"early"` gets packets before the built-in apps. `"late"` gets them after apps like `dhcp`, but
             before `forwarding`.
-        deadline: seconds after which a packet goes on to the next app if this one has not answered. If there is no next
-            app, a handler without a match gets at least ten seconds.
+        deadline: the seconds that a handler has for a packet. By default, one that fails closed has ten, and the packet
+            is then dropped. Any other has one, and the packet then goes on to the next app. If there is no next app, a
+            handler without a match gets at least ten seconds.
         keep_flows: keeps the app's rules, groups, meters and intents when it starts and stops. By default, they are
             removed when it stops. At its start, it removes those of an earlier run that it has not added again.
         standby: waits until no other copy with this name runs, and then takes over with all its stored rules.
@@ -68,7 +71,7 @@ class App(Client, Handlers):
         url: str | Sequence[str] | None = None,
         *,
         order: Literal["early", "late"] = "early",
-        deadline: float = 1.0,
+        deadline: float | None = None,
         keep_flows: bool = False,
         standby: bool = False,
         settings: Mapping[str, Any] | None = None,
@@ -87,7 +90,7 @@ class App(Client, Handlers):
         self._options: Json = {
             "app": name,
             "order": order,
-            "deadlineMs": round(deadline * 1000),
+            **({} if deadline is None else {"deadlineMs": round(deadline * 1000)}),
             "standby": standby or os.environ.get("VANTAGE_STANDBY") == "1",
             "settings": dict(self.settings),
             "description": (description or sys.modules["__main__"].__doc__ or "").strip().partition("\n")[0][:200],
@@ -97,6 +100,9 @@ class App(Client, Handlers):
         self._changes_before_start: list[Callable[[], Any]] = []
         self._event_tasks: set[asyncio.Future[Any]] = set()
         self._failures = 0
+        self._outdated = ""
+        """The error which has shown that this program cannot work with this version of Vantage."""
+        self._copies = Copies(self._watch)
         self._background: tuple[threading.Thread, asyncio.Task[Any]] | None = None
         self._accepted = threading.Event()
         self._connection: Connection | None = None
@@ -220,6 +226,7 @@ class App(Client, Handlers):
         """Runs the app in the current event loop until it is cancelled. Raises `VantageError` if it is refused."""
         self._require_stopped()
         self._loop = asyncio.get_running_loop()
+        self._copies, self._outdated = Copies(self._watch), ""
         self._topology = {kind: Topology(kind, functools.partial(self._notify, kind)) for kind in KINDS}
         try:
             await self._reconnect_forever()
@@ -242,6 +249,7 @@ class App(Client, Handlers):
             "removals": bool(self._handlers["flow-removed"]),
             **self._options,
             "filters": self._filters,
+            "watch": self._watched,
             "started": time.time_ns() // 10**6,
         }
         attempts, delays = itertools.count(), backoff()
@@ -255,6 +263,7 @@ class App(Client, Handlers):
                     # After an outage or a restart of the same replica, the cluster may be new and lack the app's rules.
                     await self._use(connection, may_be_new=warned or connection.replica == lost)
                 except (OSError, EOFError, asyncio.TimeoutError, Unavailable) as error:
+                    self._end_if_outdated()
                     self._replicas.avoid(url)
                     if self._connection:
                         log.warning("lost replica %s (%s), reconnecting", connection.replica, error)
@@ -284,8 +293,11 @@ class App(Client, Handlers):
         else:
             self._read_topology(again=may_be_new)
             self._send({"type": "ready"})
+        self._end_if_outdated()
         self._spawn(self._watch_replicas(connection))
         if is_first:
+            if self._watchers:
+                self._spawn(self._copies.deliver())
             for seconds, task in self._timers:
                 self._spawn(self._repeat(seconds, task))
             if self.settings and self._leftovers:
@@ -310,6 +322,10 @@ class App(Client, Handlers):
                 log.warning("the rules of app %s stay until it starts again: %s", self.name, error)
             await connection.socket.finish()
             raise
+
+    def _end_if_outdated(self) -> None:
+        if self._outdated:
+            raise Refused(f"it ends, because it needs a change. {self._outdated}")
 
     def _adopt(self, stored: Json) -> bool:
         """Returns whether the settings have changed."""
@@ -376,7 +392,7 @@ class App(Client, Handlers):
             elif self._leftovers.are_left():
                 log.warning("the rules of the earlier run stay, because a handler has failed")
                 self._leftovers.are_held = True
-        if self._connection:
+        if self._connection and not self._outdated:
             self._send({"type": "ready"})
 
     async def _is_idle(self) -> bool:
@@ -386,7 +402,7 @@ class App(Client, Handlers):
                 await asyncio.to_thread(self._list, KINDS[kind].plural)
             ):
                 return False
-        return not self._event_tasks
+        return not self._event_tasks and self._copies.is_idle
 
     async def _watch_replicas(self, connection: Connection) -> None:
         while self._connection is connection:
@@ -432,6 +448,8 @@ class App(Client, Handlers):
         if kind == "packet-in":
             assert self._connection
             self._offer(Packet(message, self._connection.socket.send, self._send), iter(message["filters"]))
+        elif kind == "packet-copy":
+            self._copies.add(message)
         elif kind == "flow-removed":
             self._notify(kind, RemovedFlow(Flow.from_json(message["flow"]), message["reason"]))
         elif kind == "refused":
@@ -473,6 +491,9 @@ class App(Client, Handlers):
         if not packet.settled:
             packet.pass_on()
 
+    def _watch(self, position: int, copy: PacketCopy) -> Awaitable[None] | None:
+        return self._call(self._watchers[position], copy)
+
     async def _warn_about_forwarding(self) -> None:
         with contextlib.suppress(VantageError):
             if (await self.aio.request("GET", "apps/forwarding"))["desiredState"].lower() == "running":
@@ -495,6 +516,11 @@ class App(Client, Handlers):
         self._on_failure(error)
         if error.__traceback__ and self._connection:  # raised by a handler, so 'vantage app list' should count it
             self._send({"type": "failure", "during": who[:100], "error": f"{type(error).__name__}: {error}"[:250]})
+        if is_outdated(error) and self._connection:
+            log.error("%s has failed", who, exc_info=error if error.__traceback__ else None)
+            self._outdated = f"{type(error).__name__}: {error}"
+            self._connection.socket.close()
+            return
         kind, now = f"{who} {type(error)}", time.monotonic()
         if now >= self._logged.get(kind, now):
             self._logged[kind] = now + _LOG_INTERVAL_SECONDS

@@ -112,7 +112,7 @@ class Connection:
             log.warning("%s", message["message"])
         elif kind == "end":
             self._close_reason = message["message"]
-        elif self._held is None:
+        elif self._held is None or kind == "packet-copy":  # The app has a bounded queue for copies.
             self._on_message(message)
         else:
             self._held.append(message)

@@ -11,10 +11,11 @@ from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, TypeVar, overload
 
 from .model import Host, Json, Link, Match, Port, Refusal, RemovedFlow, Switch, match_json, switch_json
-from .packet import Packet
+from .packet import Packet, PacketCopy
 from .routes import Request, Routes
 
 OnPacket = TypeVar("OnPacket", bound=Callable[[Packet], Any])
+OnCopy = TypeVar("OnCopy", bound=Callable[[PacketCopy], Any])
 OnSwitch = TypeVar("OnSwitch", bound=Callable[[Switch], Any])
 OnPort = TypeVar("OnPort", bound=Callable[[Port], Any])
 OnLink = TypeVar("OnLink", bound=Callable[[Link], Any])
@@ -53,6 +54,8 @@ class Handlers(abc.ABC):
 
     def __init__(self) -> None:
         self._filters: list[Json] = []
+        self._watched: list[Json] = []
+        self._watchers: list[Callable[[PacketCopy], Any]] = []
         self._packet_handlers: list[Callable[[Packet], Any]] = []
         self._handlers: dict[str, list[Callable[..., Any]]] = collections.defaultdict(list)
         self._timers: list[tuple[float, Callable[[], Any]]] = []
@@ -65,18 +68,20 @@ class Handlers(abc.ABC):
 
     @overload
     def on_packet_in(
-        self, match: Match = "", *, switches: Iterable[int] = (), fail_closed: bool = False
+        self, match: Match = "", *, switches: Iterable[int] = (), fail_closed: bool | None = None
     ) -> Callable[[OnPacket], OnPacket]: ...
 
-    def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = (), fail_closed: bool = False) -> Any:
-        """Calls a function with each `Packet` that it asks for.
+    def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = (), fail_closed: bool | None = None) -> Any:
+        """Calls a function that decides on each `Packet` that it asks for. To only look at them, use `watch_packets`.
 
         `@app.on_packet_in("icmp", switches=[1])` gets such packets although the built-in apps have rules for them,
-        once, where they enter the network. A packet that no handler claims continues on its way. Without a match, the
-        function gets only the packets that no rule forwards, which are very few while the app `forwarding` runs.
+        where they enter the network. Each one waits for the function, and continues on its way unless a handler claims
+        it. Without a match, the function gets only the packets that no rule forwards, which are very few while the app
+        `forwarding` runs.
 
-        With `fail_closed=True`, a packet is dropped if the function raises an exception or misses the app's `deadline`,
-        and while the app has crashed. That suits a firewall. It ends when you stop the app.
+        A function with a match fails closed. Its packets are dropped if it raises an exception or misses the app's
+        `deadline`, and while the app has crashed. That ends when you stop the app. With `fail_closed=False`, the
+        packets go on in these cases. That is the default without a match.
 
         Handlers are tried in order until one claims the packet.
         LLDP frames of hosts reach only a handler whose match has `eth_type=0x88cc`.
@@ -86,10 +91,36 @@ class Handlers(abc.ABC):
             self._require_stopped()
             condition = "" if match is handler else match_json(match)
             dpids = [switch_json(each) for each in switches]
-            self._filters.append({"match": condition, "switches": dpids, "failClosed": fail_closed})
+            is_closed = bool(condition) if fail_closed is None else fail_closed
+            self._filters.append({"match": condition, "switches": dpids, "failClosed": is_closed})
             call: Callable[[Packet], Any] = handler
-            self._packet_handlers.append(_dropping_on_error(call) if fail_closed else call)
+            self._packet_handlers.append(_dropping_on_error(call) if is_closed else call)
             return handler
+
+        return register(match) if callable(match) else register
+
+    @overload
+    def watch_packets(self, watcher: OnCopy, /) -> OnCopy: ...
+
+    @overload
+    def watch_packets(self, match: Match = "", *, switches: Iterable[int] = ()) -> Callable[[OnCopy], OnCopy]: ...
+
+    def watch_packets(self, match: Any = "", *, switches: Iterable[int] = ()) -> Any:
+        """Calls a function with a `PacketCopy` of each packet that meets a match, as in `@app.watch_packets("icmp")`.
+
+        The packet itself goes on at once, so the function can neither delay nor change it, even if it fails or the app
+        crashes. The copy is made once, where the packet enters the network, unless a policy has dropped the packet.
+        Without a match, the function gets all packets.
+
+        Watchers get one copy at a time, even `async def` ones. If they are too slow, copies are lost, with a warning.
+        """
+
+        def register(watcher: OnCopy) -> OnCopy:
+            self._require_stopped()
+            condition = "" if match is watcher else match_json(match)
+            self._watched.append({"match": condition, "switches": [switch_json(each) for each in switches]})
+            self._watchers.append(watcher)
+            return watcher
 
         return register(match) if callable(match) else register
 

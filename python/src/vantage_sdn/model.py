@@ -8,7 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, SupportsBytes
+from typing import TYPE_CHECKING, Any, SupportsBytes
+
+from .outdated import RemovedAttribute
 
 Json = dict[str, Any]
 
@@ -83,6 +85,16 @@ class Switch:
     """`"1.0"`, `"1.3"` or `"1.4"`."""
     name: str | None = field(default=None, compare=False)
     """For example `"s1"`."""
+
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name):
+            if name == "forwarding_table":
+                raise RemovedAttribute(
+                    "Switch.forwarding_table no longer exists, because each app has a table of its own."
+                    " Leave out the argument table"
+                )
+            raise AttributeError(f"'Switch' object has no attribute '{name}'", name=name, obj=self)
 
     @staticmethod
     def from_json(json: Json, present: bool = True) -> Switch:

@@ -22,7 +22,7 @@ class _Field(Generic[T]):
     def __set_name__(self, owner: type, name: str) -> None:
         self._name = name
 
-    def __get__(self, packet: Packet, owner: type | None = None) -> T:
+    def __get__(self, packet: PacketCopy, owner: type | None = None) -> T:
         value: Any = self if packet is None else packet.fields.get(self._name, packet.fields.get(self._otherwise))
         return value  # type: ignore[no-any-return]
 
@@ -38,14 +38,14 @@ def packet_out(switch: str, in_port: int | str, actions: Actions, data: Frame) -
     }
 
 
-class Packet:
-    """A packet-in. `output`, `flood`, `drop` and `reply` decide about it. Otherwise, it continues on its way.
+class PacketCopy:
+    """The copy of a packet that a watcher gets. It can only be read.
 
     Header fields have the names that they have in matches, and are None if the packet lacks them. `ip_src` and
     `ip_dst` are IPv4 or IPv6 addresses. For anything else, parse the frame with Scapy: `Ether(packet.data)`.
     """
 
-    __slots__ = ("switch", "in_port", "fields", "_json", "_answer", "_send")
+    __slots__ = ("switch", "in_port", "fields", "_json")
 
     eth_src = _Field[str]()
     eth_dst = _Field[str]()
@@ -84,15 +84,13 @@ class Packet:
     pbb_isid = _Field[int | None]()
     tunnel_id = _Field[int | None]()
 
-    def __init__(self, json: Json, answer: Callable[[Json], None], send: Callable[[Json], None]) -> None:
+    def __init__(self, json: Json) -> None:
         self.switch = int(json["dpid"], 16)
         """The datapath ID of the switch."""
         self.in_port = port_number(json["inPort"])
         self.fields: Json = json["fields"]
         """All header fields and the port, in the form of a match."""
         self._json = json
-        self._answer: Callable[[Json], None] | None = answer
-        self._send = send
 
     @property
     def eth_type(self) -> int:
@@ -130,6 +128,24 @@ class Packet:
     def data(self) -> bytes:
         """The whole Ethernet frame."""
         return a2b_base64(self._json["data"])
+
+    def __repr__(self) -> str:
+        fields = ", ".join(f"{name}={value}" for name, value in self.fields.items() if value != "none")
+        return f"{type(self).__name__}(switch={self.switch}, {fields})"
+
+
+class Packet(PacketCopy):
+    """A packet-in. `output`, `flood`, `drop` and `reply` decide about it. Otherwise, it continues on its way.
+
+    It also has all the attributes of a `PacketCopy`, such as the header fields.
+    """
+
+    __slots__ = ("_answer", "_send")
+
+    def __init__(self, json: Json, answer: Callable[[Json], None], send: Callable[[Json], None]) -> None:
+        PacketCopy.__init__(self, json)
+        self._answer: Callable[[Json], None] | None = answer
+        self._send = send
 
     @property
     def reason(self) -> str:
@@ -193,7 +209,3 @@ class Packet:
         answer, self._answer = self._answer, None
         if answer:
             answer(message)
-
-    def __repr__(self) -> str:
-        fields = ", ".join(f"{name}={value}" for name, value in self.fields.items() if value != "none")
-        return f"Packet(switch={self.switch}, {fields})"

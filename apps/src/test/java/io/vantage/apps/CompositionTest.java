@@ -60,6 +60,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -80,7 +81,7 @@ class CompositionTest {
 
   /**
    * An app that is written as lines. A line is a rule as for ovs-ofctl, which may begin with
-   * "ephemeral", or a handler such as "handle udp,udp_dst=7 drop".
+   * "ephemeral", a handler such as "handle udp,udp_dst=7 drop", or a watcher such as "watch udp".
    */
   private final class Scripted implements App {
     private final String name;
@@ -106,6 +107,13 @@ class CompositionTest {
           context.onPacketIn(
               MatchText.parse(words[1], TargetSwitch.ANY),
               (packet, from) -> decide(words[2], packet, from));
+        } else if (words[0].equals("watch")) {
+          context.watchPackets(
+              MatchText.parse(words[1], TargetSwitch.ANY),
+              copy -> {
+                handled.add(name);
+                Arrays.fill(copy.data(), (byte) 0);
+              });
         } else if (words[0].equals("unmatched")) {
           context.onPacketIn((packet, from) ->
               new PacketFields(packet).meets(MatchField.UDP) && decide(words[1], packet, from));
@@ -492,6 +500,47 @@ class CompositionTest {
         new Scripted(router, "udp,actions=output:3"));
 
     assertThat(List.of(send(7), send(8))).containsExactly(List.of(), List.of(3));
+  }
+
+  // ---- watchers
+
+  @ParameterizedTest
+  @EnumSource(names = {"OF_1_0", "OF_1_3"})
+  void shouldGiveEachWatcherOneCopyThatItCannotChange(OpenFlowVersion version) {
+    connect(version);
+    start("a", "watch udp");
+    start("b", "watch udp,udp_dst=7");
+
+    assertThat(List.of(send(7), send(8))).containsOnly(List.of(RECEIVER));
+    assertThat(List.of(handled.count("a"), handled.count("b"))).containsExactly(2, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "handle udp pass", "udp,actions=count"})
+  void shouldCopyAPacketOnceWhateverTheOtherAppsDo(String third) {
+    start("watcher", "watch udp");
+    start("firewall", STATEFUL_FIREWALL);
+    if (!third.isEmpty()) {
+      start("third", third);
+    }
+
+    assertThat(List.of(send(7), send(8))).containsExactly(List.of(), List.of(RECEIVER));
+    assertThat(handled.count("watcher")).isEqualTo(2);
+  }
+
+  @Test
+  void shouldNotChangeTheRulesOfAnAppForAWatcherNorLeaveAnyBehind() {
+    start("a", "ephemeral idle_timeout=60,udp,actions=output:3");
+    List<FlowRule> before = fabric.datapath(1).rules();
+
+    Scripted watcher = start("b", "watch udp");
+    assertThat(fabric.datapath(1).rules()).containsAll(before);
+    assertThat(send(7)).containsExactly(3);
+    assertThat(handled.count("b")).isOne();
+
+    fabric.stop(watcher);
+    fabric.advance(Duration.ofSeconds(1));
+    assertThat(fabric.datapath(1).rules()).containsExactlyInAnyOrderElementsOf(before);
   }
 
   // ---- a model of the promise

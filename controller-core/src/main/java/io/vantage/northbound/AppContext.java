@@ -10,6 +10,7 @@ import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
@@ -69,19 +70,38 @@ public interface AppContext {
   void onPacketIn(PacketKind kind, PacketHandler handler);
 
   /**
-   * Asks for the packets that meet a match, even if a built-in app has rules that would forward
-   * them. The handler gets each packet once, at the port where it enters the network. If no handler
-   * claims the packet, it continues on its way. The request has the priority 90 among the app's own
-   * rules, so the app can take over a flow with a rule of the default priority. For example:
+   * Registers a handler that decides on the packets which meet a match, even if a built-in app has
+   * rules that would forward them. Each packet waits for the handler at the port where it enters
+   * the network. If no handler claims the packet, it continues on its way. The request has the
+   * priority 90 among the app's own rules, so the app can take over a flow with a rule of the
+   * default priority. For example, this handler drops the pings that arrive at port 3:
    *
    * <pre>{@code
-   * context.onPacketIn(Match.of(MatchField.IPV4, MatchField.ICMP), (packet, from) -> {
-   *   pings.increment();
-   *   return false;
-   * });
+   * Match pings = Match.of(MatchField.IPV4, MatchField.ICMP);
+   * context.onPacketIn(pings, (packet, from) -> packet.inPort() == 3);
+   * }</pre>
+   *
+   * <p>The handler {@linkplain FailMode#CLOSED fails closed}, until the app is stopped on purpose.
+   * To only look at packets, use {@link #watchPackets}.
+   */
+  default void onPacketIn(Match match, PacketHandler handler) {
+    onPacketIn(match, FailMode.CLOSED, handler);
+  }
+
+  /** Registers a handler like {@link #onPacketIn(Match, PacketHandler)}, which may fail open. */
+  void onPacketIn(Match match, FailMode mode, PacketHandler handler);
+
+  /**
+   * Registers a watcher, which gets a copy of each packet that meets a match. The packet itself
+   * goes on at once, so the watcher can neither delay nor change it. The copy is made once, where
+   * the packet enters the network, unless a policy has dropped the packet. Copies are lost if the
+   * watcher is too slow. For example:
+   *
+   * <pre>{@code
+   * context.watchPackets(Match.of(MatchField.IPV4, MatchField.ICMP), copy -> pings.increment());
    * }</pre>
    */
-  void onPacketIn(Match match, PacketHandler handler);
+  void watchPackets(Match match, Consumer<PacketIn> watcher);
 
   /**
    * Registers a listener that runs on the app's thread when this replica becomes a switch's master.

@@ -8,6 +8,7 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import io.vantage.path.FloodTree;
 import java.net.InetAddress;
@@ -45,7 +46,7 @@ public interface InternalContext extends AppContext {
   }
 
   @Override
-  default void onPacketIn(Match match, PacketHandler handler) {
+  default void onPacketIn(Match match, FailMode mode, PacketHandler handler) {
     var _ = requestPackets(match, dpid -> true);
     onPacketIn(
         PacketKind.ORDINARY,
@@ -53,7 +54,34 @@ public interface InternalContext extends AppContext {
             paths().isEntry(packet.receivedAt())
                 && new PacketFields(packet).meets(match)
                 && handler.handle(packet, from));
+    if (mode == FailMode.CLOSED) {
+      failClosed(match);
+    }
   }
+
+  /** Drops the packets that meet a match whenever this app does not answer for them. */
+  void failClosed(Match match);
+
+  @Override
+  default void watchPackets(Match match, Consumer<PacketIn> watcher) {
+    boolean wantsLldp = match.fields().contains(MatchField.LLDP);
+    onCopy(copy -> {
+      if (new PacketFields(copy).meets(match)
+          && (wantsLldp || PacketKind.of(copy) != PacketKind.LLDP)) {
+        watcher.accept(copy);
+      }
+    });
+    requestCopies(match, dpid -> true);
+  }
+
+  /**
+   * Makes some switches copy the packets that meet a match for the listeners of {@link #onCopy}, at
+   * the port where they enter the network. The request ends when the app stops.
+   */
+  void requestCopies(Match match, Predicate<DatapathId> switches);
+
+  /** Registers a listener for the copies that any app has requested. */
+  void onCopy(Consumer<PacketIn> listener);
 
   /**
    * Makes some switches send the packets that meet a match to the handlers of {@link

@@ -38,10 +38,12 @@ import io.vantage.path.Paths;
 import io.vantage.runtime.apps.AppFailedException;
 import io.vantage.runtime.apps.AppSettingsReader;
 import io.vantage.runtime.apps.Apps;
+import io.vantage.runtime.apps.FailClosed;
 import io.vantage.runtime.apps.MemoryGuard;
 import io.vantage.runtime.apps.PausedPackets;
 import io.vantage.runtime.apps.RemovedRules;
 import io.vantage.runtime.apps.RuntimeContext;
+import io.vantage.runtime.apps.Watchers;
 import io.vantage.runtime.delivery.Backlog.OtherLeaderAction;
 import io.vantage.runtime.delivery.ConflictDetection;
 import io.vantage.runtime.delivery.ForwardedPacket;
@@ -256,6 +258,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     attempt("record unmanaged switches", () -> sharedPorts.check(edges.discovery()::medium));
     attempt("report loops", loops::check);
     attempt("age out hosts", aging::tick);
+    attempt("store the filters that fail closed", () -> FailClosed.storeFiltersOf(apps));
     attempt("limit the number of hosts per port", hosts::enforceHostLimit);
     if (tick()) {
       ticker.wake();
@@ -457,6 +460,9 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private void offer(PacketIn received, SwitchHandle from) {
     if (received.table() == AppStage.VERDICT.number()) {
       apps.approve(received);
+      return;
+    } else if (Watchers.isCopy(received)) {
+      apps.composer.watchers.copy(received);
       return;
     }
     PacketIn packet =

@@ -33,6 +33,7 @@ import io.vantage.northbound.AppResponse;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.apps.Apps;
+import io.vantage.runtime.apps.FailClosed;
 import io.vantage.runtime.flooding.DiscoveredPorts;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
@@ -239,6 +240,7 @@ public final class Fabric implements AutoCloseable {
   public void stop(App app) {
     if (replicas.stop(app.name())) {
       Apps.removalOfRules(network.view(), app.name()).forEach(network::apply);
+      FailClosed.change(network.view(), app.name(), List.of()).ifPresent(network::apply);
     }
   }
 

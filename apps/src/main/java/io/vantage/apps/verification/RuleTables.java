@@ -61,10 +61,13 @@ final class RuleTables {
     return tables.isEmpty();
   }
 
-  /** Returns the rules of a table that match a packet, the highest priority first. */
+  /**
+   * Returns the rules of a table that match a packet, the highest priority first. The rules of
+   * watchers are left out, because they change nothing.
+   */
   Stream<FlowRule> matching(int table, PacketFields packet) {
     return tables.getOrDefault(table, List.of()).stream()
-        .filter(rule -> packet.meets(rule.match()));
+        .filter(rule -> packet.meets(rule.match()) && !Composition.sendsCopyToWatchers(rule));
   }
 
   /**

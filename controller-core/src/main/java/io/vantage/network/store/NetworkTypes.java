@@ -73,7 +73,8 @@ public final class NetworkTypes {
             new Type(138, Action.Bundle.class),
             new Type(140, Action.Exit.class),
             new Type(141, Action.Push.class),
-            new Type(142, Action.Pop.class))
+            new Type(142, Action.Pop.class),
+            new Type(190, Action.Pause.class))
         .build();
   }
 }

@@ -243,13 +243,27 @@ public final class AppRuntime implements AutoCloseable {
     if (context.registrations.handlersFor(turn.packet).isEmpty() || !turn.offer.from.isActive()) {
       turn.restart();
     } else {
-      turn.end(
-          handle(turn.packet, new AppSwitch(turn.offer.from, context.reports, Optional.of(turn))));
+      Switch from = new AppSwitch(turn.offer.from, context.reports, Optional.of(turn));
+      turn.end(handle(turn.packet, from, turn::fail));
+    }
+  }
+
+  /** Passes the copy of a packet to one of the app's watchers, and returns at once. */
+  void watch(Consumer<PacketIn> watcher, PacketIn copy) {
+    Runnable call = () -> callSafely("the copy of a packet", () -> watcher.accept(copy));
+    if (!isolated) {
+      call.run();
+    } else if (!thread.executeCopy(call)) {
+      log.warn("app {} misses copies of packets, because its watchers are too slow", name);
     }
   }
 
   /** Calls the handlers, and returns whether one has handled the packet. */
   boolean handle(PacketIn packet, Switch from) {
+    return handle(packet, from, () -> {});
+  }
+
+  private boolean handle(PacketIn packet, Switch from, Runnable onFailure) {
     packets.increment();
     long start = time.nanoTime().getAsLong();
     try {
@@ -259,6 +273,7 @@ public final class AppRuntime implements AutoCloseable {
         }
       }
     } catch (RuntimeException | Error e) {
+      onFailure.run();
       handleThrown("a packet-in", e);
     } finally {
       recordDuration(time.nanoTime().getAsLong() - start);

@@ -63,6 +63,11 @@ final class AppThread {
   /** The free capacity of the event queue. */
   private final Semaphore eventPermits = new Semaphore(MAX_EVENTS);
 
+  /** The calls of watchers. Only one is scheduled at a time, so that packets can overtake them. */
+  private final BlockingQueue<Runnable> copies = new ArrayBlockingQueue<>(MAX_PACKETS);
+
+  private final AtomicBoolean isNextCopyScheduled = new AtomicBoolean();
+
   /** The free capacity of the task queue. */
   private final Semaphore taskPermits = new Semaphore(MAX_TASKS);
 
@@ -74,7 +79,7 @@ final class AppThread {
    * A queued packet.
    *
    * @param sinceNanos the time at which it was queued
-   * @param isAwaited see {@link Turn#isAwaited}
+   * @param isAwaited whether it {@linkplain Turn#isAwaited goes on} if the app is late
    */
   record Waiting(Turn turn, long sinceNanos, boolean isAwaited) {
     long timeoutNanos() {
@@ -132,7 +137,7 @@ final class AppThread {
    *     late and would hold up others
    */
   boolean enqueue(Turn turn) {
-    Waiting packet = new Waiting(turn, nanoTime.getAsLong(), turn.isAwaited());
+    Waiting packet = new Waiting(turn, nanoTime.getAsLong(), !turn.failsClosed && turn.isAwaited());
     if ((packet.isAwaited && (isLate() || isOldestPacketLate())) || !packets.offer(packet)) {
       return false;
     }
@@ -340,6 +345,23 @@ final class AppThread {
       });
     } else {
       app.missedEvents.increment();
+    }
+  }
+
+  /** Queues the call of a watcher. Returns false if too many are queued. */
+  boolean executeCopy(Runnable call) {
+    boolean isQueued = copies.offer(call);
+    scheduleNextCopy();
+    return isQueued;
+  }
+
+  private void scheduleNextCopy() {
+    if (!copies.isEmpty() && isNextCopyScheduled.compareAndSet(false, true)) {
+      execute(() -> {
+        Optional.ofNullable(copies.poll()).ifPresent(Runnable::run);
+        isNextCopyScheduled.set(false);
+        scheduleNextCopy();
+      });
     }
   }
 }

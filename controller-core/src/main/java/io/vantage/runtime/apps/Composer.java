@@ -62,6 +62,7 @@ public final class Composer implements InternalApp {
 
   public final Conflicts conflicts;
   public final FailClosed failClosed;
+  public final Watchers watchers = new Watchers();
   final PacketRequests requests;
   private final Network network;
   private final MasteredSwitches switches;
@@ -163,7 +164,12 @@ public final class Composer implements InternalApp {
                     && !entry.meter().owner().equals(Stage.LIMITS.owner()))
             .map(entry -> entry.meter().id())
             .toList();
-    return new CompositionRules(sw.id(), tables, rules, meters, List.of())
+    return new CompositionRules(
+            sw.id(),
+            tables,
+            rules,
+            meters,
+            requests.watchRulesOf(sw, view.topology(), context.paths()))
         .next(
             Maps.uniqueIndex(
                 context.rules().entries(sw.id(), entry -> Composition.connectsApps(entry.rule())),
@@ -242,7 +248,10 @@ public final class Composer implements InternalApp {
           List<FlowKey> keys =
               topology.switches().values().stream()
                   .filter(SwitchInfo::connected)
-                  .flatMap(sw -> requests.rulesOf(sw, topology, context.paths()).stream())
+                  .flatMap(sw ->
+                      Stream.concat(
+                          requests.rulesOf(sw, topology, context.paths()).stream(),
+                          requests.watchRulesOf(sw, topology, context.paths()).stream()))
                   .map(FlowRule::key)
                   .toList();
           return context.whenInstalled(keys, timeout).thenCompose(refused -> whenInForce(keys));

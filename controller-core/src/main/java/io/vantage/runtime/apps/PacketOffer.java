@@ -1,6 +1,5 @@
 package io.vantage.runtime.apps;
 
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
@@ -17,7 +16,6 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.ActionText;
-import io.vantage.network.AppTables;
 import io.vantage.network.Composition;
 import io.vantage.network.Composition.Flag;
 import io.vantage.northbound.PacketKind;
@@ -25,10 +23,8 @@ import io.vantage.runtime.delivery.SwitchHandle;
 import io.vantage.southbound.Cookies;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +40,9 @@ import java.util.stream.Stream;
  * <p>One thread at a time uses an instance.
  */
 final class PacketOffer {
+  private static final Set<PacketKind> MAY_BE_FORWARDED =
+      Set.of(PacketKind.ORDINARY, PacketKind.LLDP);
+
   final PacketIn packet;
   final SwitchHandle from;
   private final Apps apps;
@@ -77,23 +76,30 @@ final class PacketOffer {
               ? Source.OWN_TABLE
               : Source.ELSEWHERE;
     }
+    apps.composer.watchers.copyUnlessSwitchDoes(packet, apps);
     awaited = appsThatFailClosed();
     // A replica that has just started does not know yet which apps fail closed.
     isDropped = isRequested() && !apps.hasCaughtUp();
   }
 
   private Set<String> appsThatFailClosed() {
-    ListMultimap<String, PacketFilter> filters = apps.composer.failClosed.byApp();
-    if (filters.isEmpty()
-        || List.of(PacketKind.COPY, PacketKind.UNCHECKED).contains(PacketKind.of(packet))) {
+    List<FailClosed.Guard> guards = apps.composer.failClosed.guards();
+    if (guards.isEmpty() || !MAY_BE_FORWARDED.contains(PacketKind.of(packet))) {
       return Set.of();
     }
     PacketFields fields = new PacketFields(packet);
-    return filters.entries().stream()
-        .filter(each -> each.getValue().takes(packet.dpid(), fields))
-        .map(Map.Entry::getKey)
-        .filter(app -> isForApp(AppTables.of(apps.network.view(), app)))
-        .collect(Collectors.toCollection(HashSet::new));
+    Set<String> names = HashSet.newHashSet(guards.size());
+    for (FailClosed.Guard guard : guards) {
+      if (guard.filter().takes(packet.dpid(), fields) && isForApp(guard.table())) {
+        names.add(guard.app());
+      }
+    }
+    return names;
+  }
+
+  /** Returns whether the packet is dropped unless an app answers for it. */
+  boolean awaits(AppRuntime app) {
+    return awaited.contains(app.name);
   }
 
   /** Offers the packet to some apps. Must be called on the event loop of the switch. */
@@ -103,6 +109,9 @@ final class PacketOffer {
         isDropped |= !Lists.transform(apps.after(app), later -> later.name).containsAll(awaited);
       }
       if (!isDue(app)) {
+        if (app.isolated && !app.context.registrations.isClosed()) {
+          answered(app); // This version has no handler for the packet.
+        }
         continue;
       } else if (!app.isBuiltIn()) {
         if (app.offer(new Turn(this, app))) {
@@ -209,11 +218,16 @@ final class PacketOffer {
         packet.reason(),
         table,
         Cookies.isOf(app.name, cookie) ? cookie & Cookies.MAX_OF_APP : cookie,
-        new Match(
-            packet.context().fields().stream()
-                .filter(each -> !ReservedMetadata.REGISTERS.contains(each.field()))
-                .toList()),
+        visibleContext(packet),
         packet.data());
+  }
+
+  /** Returns the context of a packet without the registers that combine the apps. */
+  static Match visibleContext(PacketIn packet) {
+    return new Match(
+        packet.context().fields().stream()
+            .filter(each -> !ReservedMetadata.REGISTERS.contains(each.field()))
+            .toList());
   }
 
   /** Returns the apps that are still to get the packet after one app. */

@@ -19,14 +19,14 @@ import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.path.Paths;
+import io.vantage.runtime.composition.CompositionRules;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Holds the packets that the apps have {@linkplain InternalContext#requestPackets requested}, and
@@ -37,6 +37,7 @@ final class PacketRequests {
   private static final MatchField NOT_RESUMED = Field.METADATA.is(0, TableLayout.RESUMED_BIT);
 
   private final List<Request> requests = new CopyOnWriteArrayList<>();
+  private final List<Request> watched = new CopyOnWriteArrayList<>();
   private final Predicate<Stage> isForwarded;
   private final Runnable onChange;
   private final Network network;
@@ -66,10 +67,19 @@ final class PacketRequests {
       AppRuntime app, Stage stage, Match match, Predicate<DatapathId> switches) {
     Request request =
         new Request(Optional.of(app.table).filter(any -> !app.isBuiltIn()), stage, match, switches);
-    requests.add(request);
+    return register(requests, request);
+  }
+
+  /** Adds the request of a watcher. */
+  NetworkView.Subscription watch(Match match, Predicate<DatapathId> switches) {
+    return register(watched, new Request(Optional.empty(), Stage.FORWARDING, match, switches));
+  }
+
+  private NetworkView.Subscription register(List<Request> list, Request request) {
+    list.add(request);
     onChange.run();
     return () -> {
-      requests.remove(request);
+      list.remove(request);
       onChange.run();
     };
   }
@@ -84,7 +94,7 @@ final class PacketRequests {
   }
 
   boolean isEmpty() {
-    return requests.isEmpty() && failClosed.byApp().isEmpty();
+    return requests.isEmpty() && watched.isEmpty() && failClosed.byApp().isEmpty();
   }
 
   /** A filter that fails closed captures its packets even while its app does not run. */
@@ -103,19 +113,45 @@ final class PacketRequests {
     return all;
   }
 
+  /**
+   * Returns the rules that capture packets. A switch without tables for apps cannot copy a packet
+   * and let it go on. So there, the watched packets pass the controller, but wait for no app.
+   */
   List<FlowRule> rulesOf(SwitchInfo sw, Topology topology, Paths paths) {
-    Set<FlowRule> rules = new LinkedHashSet<>();
-    for (Request request : all()) {
-      // Only a rule of the app itself can give a packet metadata, and that rule can send it too.
-      if (request.switches.test(sw.id()) && request.match.get(Field.METADATA).isEmpty()) {
-        template(request, sw)
-            .ifPresent(rule ->
-                topology.portsOf(sw.id()).stream()
-                    .filter(port -> paths.isEntry(port.connectPoint()))
-                    .forEach(port -> atPort(rule, port.number()).ifPresent(rules::add)));
-      }
+    List<Request> all = all();
+    if (!sw.hasAppTables()) {
+      all.addAll(watched);
     }
-    return List.copyOf(rules);
+    return atEntries(
+        all.stream()
+            // Only a rule of the app itself can give a packet metadata, and that rule can send it
+            // too.
+            .filter(request ->
+                request.switches.test(sw.id()) && request.match.get(Field.METADATA).isEmpty())
+            .flatMap(request -> template(request, sw).stream()),
+        topology,
+        paths);
+  }
+
+  /** Returns the rules that copy packets for the watchers. */
+  List<FlowRule> watchRulesOf(SwitchInfo sw, Topology topology, Paths paths) {
+    return atEntries(
+        watched.stream()
+            .filter(request -> sw.hasAppTables() && request.switches.test(sw.id()))
+            .map(request -> CompositionRules.watchRule(sw.id(), request.match)),
+        topology,
+        paths);
+  }
+
+  private static List<FlowRule> atEntries(
+      Stream<FlowRule> templates, Topology topology, Paths paths) {
+    return templates
+        .flatMap(rule ->
+            topology.portsOf(rule.dpid()).stream()
+                .filter(port -> paths.isEntry(port.connectPoint()))
+                .flatMap(port -> atPort(rule, port.number()).stream()))
+        .distinct()
+        .toList();
   }
 
   /** Returns the rule for a request without its port, or empty if the switch needs none. */

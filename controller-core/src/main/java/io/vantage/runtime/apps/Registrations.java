@@ -22,6 +22,7 @@ final class Registrations {
       Maps.immutableEnumMap(
           Maps.toMap(List.of(PacketKind.values()), kind -> new CopyOnWriteArrayList<>()));
 
+  final List<PacketFilter> closedFilters = new CopyOnWriteArrayList<>();
   final List<AppOperation> operations = new CopyOnWriteArrayList<>();
   final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
 
@@ -30,6 +31,10 @@ final class Registrations {
   private final Set<NetworkView.Subscription> subscriptions = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
+
+  boolean isClosed() {
+    return closed;
+  }
 
   List<PacketHandler> handlersFor(PacketIn packet) {
     return handlers.get(PacketKind.of(packet));

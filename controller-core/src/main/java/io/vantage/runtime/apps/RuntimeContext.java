@@ -224,6 +224,25 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   }
 
   @Override
+  public void failClosed(Match match) {
+    if (!app.isBuiltIn()) {
+      PacketFilter filter = new PacketFilter(List.of(), match, /* failsClosed= */ true);
+      registrations.closedFilters.add(filter);
+      registrations.track(app.apps.composer.failClosed.add(app.name, filter));
+    }
+  }
+
+  @Override
+  public void requestCopies(Match match, Predicate<DatapathId> onSwitches) {
+    registrations.track(app.apps.composer.requests.watch(match, onSwitches));
+  }
+
+  @Override
+  public void onCopy(Consumer<PacketIn> listener) {
+    registrations.track(app.apps.composer.watchers.add(app, listener));
+  }
+
+  @Override
   public void onMastered(Consumer<DatapathId> listener) {
     registrations.track(
         switches.onMastered(dpid ->

@@ -12,13 +12,17 @@ import java.util.List;
  */
 public final class Turn {
   /**
-   * How long a packet waits for a late app if nothing else {@linkplain #isAwaited awaits} it. To
-   * give up earlier would only lose the packet, for example on a busy machine.
+   * How long a packet waits for a late app that fails closed, or if nothing else {@linkplain
+   * #isAwaited awaits} it. To give up earlier would only lose the packet, for example on a busy
+   * machine, or in a JVM that has just started.
    */
   public static final Duration LAST_APP_DEADLINE = Duration.ofSeconds(10);
 
   /** The packet as the app sees it. */
   public final PacketIn packet;
+
+  /** Whether the packet is dropped unless the app ends this turn. */
+  public final boolean failsClosed;
 
   final PacketOffer offer;
   final AppRuntime app;
@@ -46,6 +50,7 @@ public final class Turn {
     this.offer = offer;
     this.app = app;
     this.packet = offer.seenBy(app);
+    this.failsClosed = offer.awaits(app);
   }
 
   /**
@@ -87,6 +92,13 @@ public final class Turn {
   public void skip() {
     if (close(State.SKIPPED)) {
       app.passedBy.increment();
+      offer.continueAfter(this, /* isClaimed= */ false);
+    }
+  }
+
+  /** Drops the packet if the app fails closed, because its handler has thrown an exception. */
+  void fail() {
+    if (failsClosed && close(State.SKIPPED)) {
       offer.continueAfter(this, /* isClaimed= */ false);
     }
   }

@@ -14,10 +14,13 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.Receipt;
 import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
+import io.vantage.northbound.FailMode;
 import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.PacketHandler;
@@ -48,6 +51,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an app does wrong is felt by nobody else. */
@@ -177,6 +181,65 @@ class IsolationTest {
           assertThat(last.error()).isEqualTo("java.lang.IllegalStateException: a mistake");
           assertThat(last.place()).contains("IsolationTest.java:");
         });
+  }
+
+  /** Installs an app whose handler gets the packet with the number 1. */
+  private void installGuard(FailMode mode, PacketHandler handler) {
+    install(
+        app("guard", context -> context.onPacketIn(Match.of(Field.ETH_SRC.is(1)), mode, handler)));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldDropThePacketOfAHandlerThatThrowsUnlessItFailsOpen(FailMode mode) {
+    installGuard(
+        mode,
+        (packet, from) -> {
+          throw new IllegalStateException("a mistake");
+        });
+
+    packet(1);
+    packet(2);
+
+    await().until(() -> last.contains(2));
+    assertThat(last).isEqualTo(mode == FailMode.OPEN ? List.of(1, 2) : List.of(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {9, 11})
+  void shouldGiveAHandlerThatFailsClosedTenSeconds(int seconds) {
+    CountDownLatch entered = new CountDownLatch(1);
+    installGuard(
+        FailMode.CLOSED,
+        (packet, from) -> {
+          entered.countDown();
+          block();
+          return false;
+        });
+    packet(1);
+    hold(entered);
+
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+    dispatcher.apps().releaseLatePackets();
+    assertThat(last).isEmpty();
+    release.countDown();
+    await().until(() -> statistics("guard").currentNanos() == 0);
+    packet(2);
+
+    await().until(() -> last.contains(2));
+    assertThat(last).isEqualTo(seconds < 10 ? List.of(1, 2) : List.of(2));
+  }
+
+  @Test
+  void shouldKeepDroppingThePacketsOfAHandlerWhoseAppHasGone() {
+    installGuard(FailMode.CLOSED, (packet, from) -> false);
+    await().until(() -> dispatcher.apps().composer.failClosed.byApp().containsKey("guard"));
+
+    dispatcher.apps().stop("guard");
+    packet(1);
+    packet(2);
+
+    assertThat(last).containsExactly(2);
   }
 
   @Test

@@ -315,6 +315,11 @@ class RemoteAppsTest {
     }
 
     @Override
+    public boolean copy(PacketIn packet) {
+      return true;
+    }
+
+    @Override
     public void subscribed() {
       isSubscribed = true;
     }
@@ -452,7 +457,18 @@ class RemoteAppsTest {
       var filters = List.of(new PacketFilter(List.of(), match, /* failsClosed= */ false));
       var wanted =
           new Subscription(
-              name, filters, late, false, deadlineMillis, simulation.now(), 0, false, "", "{}");
+              name,
+              filters,
+              List.of(),
+              late,
+              false,
+              deadlineMillis,
+              deadlineMillis,
+              simulation.now(),
+              0,
+              false,
+              "",
+              "{}");
       var apps = replica(home).controller().remoteApps();
       at(home, () -> client.subscriber = apps.subscribe(wanted, client));
       return client;

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.vantage.model.DatapathId;
+import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.southbound.SwitchMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +51,52 @@ class PacketInTest {
     assertThat(packet.data()).containsExactly(0x0a, 0x0b, 0x0c);
   }
 
+  private static final String PAUSED_PACKET =
+      "0000 0007 0a0b0c 00  0003 0005 00 000000  0005 0005 01 000000";
+  private static final String PORT_AND_MARK = "80000004 00000007 00014204 00000009";
+  private static final String CONTINUATION = "0008 0010 00000000 1122334455667788";
+
+  /** Vantage does not know the field pkt_mark, but the packet must keep it. */
+  @Test
+  void shouldResumeAPausedPacketWithItsUnknownFieldsAndWithNewRegisters() {
+    ByteBuf paused =
+        FlowRoundTripTest.frame(
+            "04 04 0058 00000000 00002320 0000001e"
+                + PAUSED_PACKET
+                + "0006 001c"
+                + PORT_AND_MARK
+                + "00011404 00000040 00000000"
+                + CONTINUATION);
+
+    PacketIn packet = Events.packetIn(paused, DPID);
+    PacketIn marked =
+        new PacketIn(
+            DPID,
+            7,
+            PacketIn.NO_BUFFER,
+            PacketIn.ACTION,
+            0,
+            0,
+            Match.of(Field.REG9.is(1)),
+            packet.data(),
+            packet.continuation());
+    ByteBuf resume =
+        SampleMessages.write(out ->
+            Commands.write(OpenFlowVersion.OF_1_3, new SwitchMessage.Resume(marked), 9, out));
+
+    assertThat(packet.inPort()).isEqualTo(7);
+    assertThat(packet.context()).isEqualTo(Match.of(Field.REG10.is(0x40)));
+    assertThat(ByteBufUtil.hexDump(resume))
+        .isEqualTo(
+            ("04 04 0058 00000009 00002320 0000001c"
+                    + PAUSED_PACKET
+                    + "0006 001c"
+                    + PORT_AND_MARK
+                    + "00011204 00000001 00000000"
+                    + CONTINUATION)
+                .replace(" ", ""));
+  }
+
   @Test
   void shouldReadVersion10WithReservedPorts() {
     ByteBuf frame = FlowRoundTripTest.frame("01 0a 0015 00000001 ffffffff 0003 fffe 00 00 0a0b0c");
@@ -61,6 +112,9 @@ class PacketInTest {
   @ValueSource(
       strings = {
         "04 0a 0010 00000001 0000000000000000",
+        "04 04 0010 00000000 00002320 0000001e",
+        "04 04 0018 00000000 00002320 0000001e 0000 0000 00000000",
+        "04 04 0018 00000000 00002320 0000001e 0000 0040 00000000",
         "04 0a 0020 00000001 ffffffff 0003 00 00 0000000000000000 0001 0000 00000000",
         "04 0a 0020 00000001 ffffffff 0003 00 00 0000000000000000 0001 fff0 00000000"
       })

@@ -74,6 +74,7 @@ final class SampleMessages {
           "load:5->reg1[4..9],move:eth_src[0..15]->reg2[16..31],resubmit(3,7),resubmit:2,pop_queue",
           "bundle(symmetric_l3l4+udp,7,hrw,ofport,members:1,2,3)",
           "ct(commit,force,table=3,zone=9,exec(set_field:1->ct_mark)),ct_clear,ct(nat),push:reg0[],pop:reg1[],exit",
+          "controller(pause),resubmit(,5)",
           "ct(commit,nat(src=10.0.0.1-10.0.0.9:100-200,random)),ct(commit,nat(dst=[fd00::1]:80))");
 
   private SampleMessages() {}

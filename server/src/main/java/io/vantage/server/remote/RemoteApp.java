@@ -40,6 +40,12 @@ final class RemoteApp implements InternalApp, Turn.Taker {
   private final RemoteApps remoteApps;
   private final Semaphore capacity = new Semaphore(MAX_PENDING_BYTES);
 
+  /** Bounds the copies on their way to the home, so that they leave room for other messages. */
+  private final Semaphore copyCapacity = new Semaphore(MAX_PENDING_BYTES);
+
+  /** The number of lost copies that have not been reported to the app yet. */
+  final AtomicLong missedCopies = new AtomicLong();
+
   /** The number of lost commands that have not been reported to the app yet. */
   final AtomicLong lost = new AtomicLong();
 
@@ -80,6 +86,13 @@ final class RemoteApp implements InternalApp, Turn.Taker {
         context.requestPackets(filter.match(), filter::appliesTo);
       }
     }
+    lease
+        .subscription()
+        .watched()
+        .forEach(each -> context.requestCopies(each.match(), each::appliesTo));
+    if (!lease.subscription().watched().isEmpty()) {
+      context.onCopy(this::copy);
+    }
     context.onError(refusal -> sendHome(new RemoteCalls.SwitchRefusal(name(), refusal)));
     if (lease.subscription().removals()) {
       context.onFlowRemoved(removed -> sendHome(new RemoteCalls.Removal(name(), removed)));
@@ -87,6 +100,19 @@ final class RemoteApp implements InternalApp, Turn.Taker {
     context.onStop(this::stop);
     context.reportPendingWork(() -> remoteApps.isBusy(name()));
     remoteApps.register(this);
+  }
+
+  private void copy(PacketIn packet) {
+    if (!lease.subscription().watches(packet.dpid(), new PacketFields(packet))) {
+      return;
+    }
+    if (copyCapacity.tryAcquire(cost(packet))) {
+      remoteApps
+          .copy(lease.home(), new RemoteCalls.Copy(name(), packet), REPORT_TIMEOUT)
+          .whenComplete((done, error) -> copyCapacity.release(cost(packet)));
+    } else {
+      missedCopies.incrementAndGet();
+    }
   }
 
   private void sendHome(RemoteCalls.Notification report) {
@@ -134,13 +160,21 @@ final class RemoteApp implements InternalApp, Turn.Taker {
     } else if (!capacity.tryAcquire(cost(packet))) {
       skip(turn);
     } else {
-      Duration own = Duration.ofMillis(lease.subscription().deadlineMillis());
-      Duration deadline = turn.isAwaited() ? own : Comparators.max(own, Turn.LAST_APP_DEADLINE);
-      offer(turn, System.nanoTime() + deadline.toNanos());
+      offer(turn, System.nanoTime() + deadlineOf(turn).toNanos());
       // Learn the sender here, because no built-in app sees the packet if this app claims it.
       learnSender(packet);
     }
     return true;
+  }
+
+  private Duration deadlineOf(Turn turn) {
+
+    Duration own =
+        Duration.ofMillis(
+            turn.failsClosed
+                ? lease.subscription().closedDeadlineMillis()
+                : lease.subscription().deadlineMillis());
+    return turn.isAwaited() ? own : Comparators.max(own, Turn.LAST_APP_DEADLINE);
   }
 
   private static int cost(PacketIn packet) {

@@ -365,6 +365,7 @@ public final class RemoteApps implements AutoCloseable {
         && !app.stopped
         && app.isFallbackPacketHandler() == lease.subscription().late()
         && app.lease.subscription().filters().equals(lease.subscription().filters())
+        && app.lease.subscription().watched().equals(lease.subscription().watched())
         && app.lease.subscription().removals() == lease.subscription().removals()) {
       app.renew(lease);
       return;
@@ -409,6 +410,11 @@ public final class RemoteApps implements AutoCloseable {
       if (lost > 0) {
         notifyHome(app.lease.home(), new Loss(app.name(), lost), HEARTBEAT_INTERVAL);
       }
+      long missed = app.missedCopies.getAndSet(0);
+      if (missed > 0) {
+        notifyHome(
+            app.lease.home(), new RemoteCalls.MissedCopies(app.name(), missed), HEARTBEAT_INTERVAL);
+      }
     }
     if (!subscribers.isEmpty() || !copies.standbys.isEmpty()) {
       subscribers.values().forEach(Subscriber::heartbeat);
@@ -452,6 +458,15 @@ public final class RemoteApps implements AutoCloseable {
         : subscriber.offer(offer.packet(), offer.timeoutNanos());
   }
 
+  /** Passes the copy of a packet to an app, and completes when its home has got it. */
+  CompletableFuture<?> copy(ReplicaId home, RemoteCalls.Copy copy, Duration timeout) {
+    if (!home.equals(cluster.local())) {
+      return RemoteCalls.NOTIFY.call(cluster.messaging(), home, copy, timeout);
+    }
+    Optional.ofNullable(subscribers.get(copy.app())).ifPresent(app -> app.copy(copy.packet()));
+    return CompletableFuture.completedFuture(null);
+  }
+
   void notifyHome(ReplicaId home, RemoteCalls.Notification news, Duration timeout) {
     var _ = RemoteCalls.NOTIFY.call(cluster.messaging(), home, news, timeout);
   }
@@ -473,6 +488,8 @@ public final class RemoteApps implements AutoCloseable {
   private void notifyApp(Subscriber app, RemoteCalls.Notification news) {
     switch (news) {
       case Loss loss -> app.lost(loss.commands());
+      case RemoteCalls.Copy copy -> app.copy(copy.packet());
+      case RemoteCalls.MissedCopies missed -> app.missCopies(missed.count());
       case RemoteCalls.SwitchRefusal report -> app.outlet.refused(report.refusal());
       case RemoteCalls.Removal report -> app.outlet.flowRemoved(report.removed());
     }

@@ -59,6 +59,12 @@ final class RemoteCalls {
   /** Reports to the app's home how many of its commands have not reached their switches. */
   record Loss(String app, long commands) implements Notification {}
 
+  /** Passes the copy of a packet from the switch's master to the app's home. */
+  record Copy(String app, PacketIn packet) implements Notification {}
+
+  /** Reports to the app's home how many copies a master could not pass on. */
+  record MissedCopies(String app, long count) implements Notification {}
+
   /** Passes a removed rule from the switch's master to the app's home. */
   record Removal(String app, FlowRemoved removed) implements Notification {}
 

@@ -4,6 +4,7 @@ import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Refusal;
+import io.vantage.runtime.apps.PacketFilter;
 import io.vantage.runtime.composition.Conflicts;
 import io.vantage.server.remote.RemoteCalls.Lease;
 import java.util.Map;
@@ -33,6 +34,9 @@ public final class Subscriber {
     /** Sends a packet to the app. Returns false if the send buffer is full. */
     boolean packet(long id, PacketIn packet);
 
+    /** Sends the copy of a packet to the app. Returns false if the send buffer is too full. */
+    boolean copy(PacketIn packet);
+
     void flowRemoved(FlowRemoved removed);
 
     void refused(Refusal refusal);
@@ -58,6 +62,7 @@ public final class Subscriber {
   private final AtomicLong lastId = new AtomicLong();
   private final Set<Conflicts.Conflict> reportedConflicts = ConcurrentHashMap.newKeySet();
   private final AtomicLong missed = new AtomicLong();
+  private final AtomicLong missedCopies = new AtomicLong();
 
   /**
    * Whether a packet has timed out, and the app has not caught up since. The app then gets only one
@@ -89,6 +94,17 @@ public final class Subscriber {
       timeOut(id);
     }
     return verdict;
+  }
+
+  /** Passes on the copy of a packet, which needs no answer. */
+  void copy(PacketIn packet) {
+    if (!outlet.copy(packet)) {
+      missCopies(1);
+    }
+  }
+
+  void missCopies(long count) {
+    missedCopies.addAndGet(count);
   }
 
   /** Applies the app's verdict for a packet, unless the packet has already timed out. */
@@ -140,7 +156,18 @@ public final class Subscriber {
         .forEach(conflict -> outlet.warn(conflict.message()));
     long packets = missed.getAndSet(0);
     if (packets > 0) {
-      outlet.warn("packets that skipped this app because it missed its deadline: " + packets);
+      boolean failsClosed =
+          lease.subscription().filters().stream().anyMatch(PacketFilter::failsClosed);
+      outlet.warn(
+          (failsClosed
+                  ? "packets that were dropped or skipped this app"
+                  : "packets that skipped this app")
+              + " because it missed its deadline: "
+              + packets);
+    }
+    long copies = missedCopies.getAndSet(0);
+    if (copies > 0) {
+      outlet.warn("copies of packets that were lost because this app is too slow: " + copies);
     }
   }
 

@@ -9,10 +9,13 @@ import java.util.List;
  * Describes the packet-ins that a remote app subscribes to.
  *
  * @param filters the app gets the packets that match any of these
+ * @param watched the app gets copies of the packets that match any of these
  * @param late whether the app comes after the built-in apps that handle only some packets, instead
  *     of before all built-in apps
  * @param removals whether the app gets the rules that switches remove
  * @param deadlineMillis the time without an answer after which a packet goes to the next app
+ * @param closedDeadlineMillis the time without an answer after which a packet is dropped, if one of
+ *     its filters fails closed
  * @param started when the app's process started, in milliseconds since 1970
  * @param attempt how often that process has tried to subscribe before
  * @param standby whether the app waits until no other copy runs, instead of replacing that copy
@@ -21,9 +24,11 @@ import java.util.List;
 public record Subscription(
     String app,
     List<PacketFilter> filters,
+    List<PacketFilter> watched,
     boolean late,
     boolean removals,
     int deadlineMillis,
+    int closedDeadlineMillis,
     long started,
     long attempt,
     boolean standby,
@@ -33,9 +38,11 @@ public record Subscription(
     return new Subscription(
         app,
         filters,
+        watched,
         late,
         removals,
         deadlineMillis,
+        closedDeadlineMillis,
         millis,
         attempt,
         standby,
@@ -44,6 +51,15 @@ public record Subscription(
   }
 
   boolean takes(DatapathId dpid, PacketFields packet) {
+    return anyTakes(filters, dpid, packet);
+  }
+
+  boolean watches(DatapathId dpid, PacketFields packet) {
+    return anyTakes(watched, dpid, packet);
+  }
+
+  private static boolean anyTakes(
+      List<PacketFilter> filters, DatapathId dpid, PacketFields packet) {
     for (PacketFilter filter : filters) {
       if (filter.takes(dpid, packet)) {
         return true;

@@ -16,6 +16,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.runtime.apps.PacketFilter;
+import io.vantage.runtime.apps.Turn;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.rules.FlowApi;
@@ -41,6 +42,8 @@ final class PacketMessages {
    */
   private static final int MAX_FRAME_BYTES = 32_768;
 
+  private static final int DEADLINE_MILLIS = 1000;
+
   private static final List<String> REASONS = List.of("no-match", "action", "invalid-ttl");
 
   private PacketMessages() {}
@@ -54,13 +57,25 @@ final class PacketMessages {
   record FilterMessage(
       @Default("[]") @Bounds(max = 256) List<DatapathId> switches,
       @Default("{}") Match match,
-      @Default("false") boolean failClosed) {}
+      Optional<Boolean> failClosed) {
+    PacketFilter filter() {
+      return new PacketFilter(switches, match, failClosed.orElse(!match.equals(Match.ANY)));
+    }
+  }
+
+  record WatchMessage(
+      @Default("[]") @Bounds(max = 256) List<DatapathId> switches, @Default("{}") Match match) {
+    PacketFilter filter() {
+      return new PacketFilter(switches, match, /* failsClosed= */ false);
+    }
+  }
 
   record SubscribeMessage(
       @Bounds(min = 1, max = Json.MAX_OWNER) String app,
-      @Default("[{}]") @Bounds(max = 16) List<FilterMessage> filters,
+      @Bounds(max = 16) Optional<List<FilterMessage>> filters,
+      @Default("[]") @Bounds(max = 16) List<WatchMessage> watch,
       @Default("\"early\"") Order order,
-      @Default("1000") @Bounds(min = 1, max = 60_000) int deadlineMs,
+      @Bounds(min = 1, max = 60_000) Optional<Integer> deadlineMs,
       @Default("true") boolean decode,
       @Default("false") boolean removals,
       Optional<Long> started,
@@ -79,16 +94,18 @@ final class PacketMessages {
     }
 
     Subscription subscription() {
-      List<PacketFilter> all =
-          filters.stream()
-              .map(each -> new PacketFilter(each.switches, each.match, each.failClosed))
-              .toList();
+      List<PacketFilter> unmatched =
+          List.of(new PacketFilter(List.of(), Match.ANY, /* failsClosed= */ false));
       return new Subscription(
           app,
-          all,
+          filters
+              .map(all -> all.stream().map(FilterMessage::filter).toList())
+              .orElse(watch.isEmpty() ? unmatched : List.of()),
+          watch.stream().map(WatchMessage::filter).toList(),
           order == Order.LATE,
           removals,
-          deadlineMs,
+          deadlineMs.orElse(DEADLINE_MILLIS),
+          deadlineMs.orElse((int) Turn.LAST_APP_DEADLINE.toMillis()),
           started.orElseGet(System::currentTimeMillis),
           attempt,
           standby,
@@ -154,15 +171,27 @@ final class PacketMessages {
   static String packetIn(long id, PacketIn packet, Subscription subscription, boolean decode) {
     StringBuilder json =
         new StringBuilder(512).append("{\"type\":\"packet-in\",\"id\":").append(id);
-    json.append(",\"dpid\":\"").append(packet.dpid()).append("\",\"inPort\":");
-    appendValue(new PortNumber(packet.inPort()).toJson(), json).append(",\"reason\":");
+    json.append(",\"reason\":");
     appendValue(REASONS.get(Math.min(packet.reason(), PacketIn.INVALID_TTL)), json);
     json.append(",\"cookie\":\"0x").append(Long.toHexString(packet.cookie())).append('"');
-    json.append(",\"table\":").append(packet.table()).append(",\"filters\":[");
+    json.append(",\"table\":").append(packet.table());
+    return finish(json, packet, subscription.filters(), decode);
+  }
+
+  /** Returns the JSON of a packet-copy message, in the same way as {@link #packetIn}. */
+  static String packetCopy(PacketIn packet, Subscription subscription, boolean decode) {
+    StringBuilder json = new StringBuilder(512).append("{\"type\":\"packet-copy\"");
+    return finish(json, packet, subscription.watched(), decode);
+  }
+
+  private static String finish(
+      StringBuilder json, PacketIn packet, List<PacketFilter> filters, boolean decode) {
+    json.append(",\"dpid\":\"").append(packet.dpid()).append("\",\"inPort\":");
+    appendValue(new PortNumber(packet.inPort()).toJson(), json).append(",\"filters\":[");
     PacketFields fields = new PacketFields(packet);
     String comma = "";
-    for (int i = 0; i < subscription.filters().size(); i++) {
-      if (subscription.filters().get(i).takes(packet.dpid(), fields)) {
+    for (int i = 0; i < filters.size(); i++) {
+      if (filters.get(i).takes(packet.dpid(), fields)) {
         json.append(comma).append(i);
         comma = ",";
       }

@@ -233,7 +233,8 @@ final class PacketSocket implements Subscriber.Outlet {
     subscription = request.subscription();
     decode = request.decode();
     checkArgument(
-        subscription.filters().isEmpty() || !GatewayMode.isOn(state.view()),
+        (subscription.filters().isEmpty() && subscription.watched().isEmpty())
+            || !GatewayMode.isOn(state.view()),
         GatewayMode.EXPLANATION);
     session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
     subscriber = Optional.of(apps.subscribe(subscription, this));
@@ -293,6 +294,13 @@ final class PacketSocket implements Subscriber.Outlet {
   @Override
   public boolean packet(long id, PacketIn packet) {
     return send(PacketMessages.packetIn(id, packet, subscription, decode));
+  }
+
+  /** Copies leave most of the send buffer to the packets that wait for the app's decision. */
+  @Override
+  public boolean copy(PacketIn packet) {
+    return unsentBytes.get() < MAX_UNSENT_BYTES / 4
+        && send(PacketMessages.packetCopy(packet, subscription, decode));
   }
 
   @Override

@@ -132,6 +132,7 @@ class PacketSocketTest {
           {'type':'subscribe','app':'core'}                           | neither core nor rest
           {'type':'subscribe','app':'a','deadlineMs':0}               | deadlineMs: must be
           {'type':'subscribe','app':'a','filters':[{'match':'tpc'}]}  | filters[0].match
+          {'type':'subscribe','app':'a','watch':[{'match':'tpc'}]}    | watch[0].match
           """)
   void shouldEndAnInvalidSubscriptionForGood(String message, String reason) throws Exception {
     Client client = new Client(API.url());
