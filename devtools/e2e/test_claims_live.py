@@ -120,6 +120,22 @@ def test_should_give_no_token_to_a_program_at_the_address_of_a_stopped_replica(m
     assert received and os.environ["VANTAGE_TOKEN"] not in str(received)
 
 
+@pytest.mark.cluster(replicas=1, apps=[])
+def test_should_let_the_user_of_sudo_do_all_but_run_code(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setenv("SUDO_USER", "nobody")
+    command("cluster", "restart", "r1")
+    command("backup", str(tmp_path / "backup"))
+    (tmp_path / "mine.py").write_text("import vantage_sdn\nvantage_sdn.App().run()\n")
+    file = Path(vantage("local")["tokenFiles"][1])
+    assert file.owner() == "nobody"
+    monkeypatch.setenv("VANTAGE_TOKEN", file.read_text())
+    file.unlink()
+
+    command("token", "create", "helper", "--role", "operator")
+    for line in f"app install {tmp_path}/mine.py", f"restore {tmp_path}/backup", "token create x --role administrator":
+        assert "Repeat the command with sudo" in command(*line.split(), check=False), line
+
+
 def greet_with_version(version: int) -> None:
     """Opens a connection to r1, as a replica r2 of another release would."""
     credentials = Path(vantage("local")["tokenFiles"][0]).parent
