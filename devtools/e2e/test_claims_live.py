@@ -75,13 +75,15 @@ def test_should_record_a_capture_once() -> None:
 def test_should_hide_secret_settings_from_viewers(tmp_path: Path) -> None:
     viewer, operator = new_token("watches", "viewer"), new_token("works", "operator")
     script = tmp_path / "radius.py"
-    script.write_text('import vantage_sdn\nvantage_sdn.App(settings={"server": "a", "shared_secret": "none"}).run()\n')
+    script.write_text(
+        'from vantage_sdn import App\nApp(settings={"server": "a", "key": ""}, public_settings=["server"]).run()\n'
+    )
     command("app", "install", str(script))
     last_run = "apps/radius/maps/vantage-run/entries"
     eventually(lambda: vantage(last_run)["total"] == 2, "the first run")
     first_run = vantage(last_run)
 
-    command("app", "settings", "radius", "server=example", "shared_secret=sesame")
+    command("app", "settings", "radius", "server=example", "key=sesame")
     eventually(lambda: vantage(last_run) != first_run, "the run with the new settings")
 
     for path in ("apps/radius/settings", "configuration"):
@@ -89,7 +91,8 @@ def test_should_hide_secret_settings_from_viewers(tmp_path: Path) -> None:
     for path in ("apps/radius/settings", "configuration", last_run):
         assert "sesame" not in read_as(viewer, path)[1]
     assert (read_as(operator, "export")[0], read_as(viewer, "export")[0]) == (200, 403)
-    assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {"server": "example", "shared_secret": "(hidden)"}
+    assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {"server": "example", "key": "(hidden)"}
+    assert "example" in str(vantage("audit")) and "sesame" not in str(vantage("audit"))
 
 
 @pytest.mark.cluster(replicas=3, apps=[])

@@ -62,6 +62,8 @@ class App(Client, Handlers):
         standby: waits until no other copy with this name runs, and then takes over with all its stored rules.
             `VANTAGE_STANDBY=1` does the same.
         settings: the defaults of `settings`.
+        public_settings: the names of the settings whose values viewers and the audit log may see. The others are
+            secret.
         description: one sentence for the web UI. The default is the first line of the script's docstring.
     """
 
@@ -75,6 +77,7 @@ class App(Client, Handlers):
         keep_flows: bool = False,
         standby: bool = False,
         settings: Mapping[str, Any] | None = None,
+        public_settings: Sequence[str] = (),
         description: str = "",
     ) -> None:
         Client.__init__(self, name, url)
@@ -85,6 +88,8 @@ class App(Client, Handlers):
 
         After a change, the handlers for switches, ports, links and hosts are called again, and replace their rules.
         """
+        if isinstance(public_settings, str) or not set(public_settings) <= set(self.settings):
+            raise ValueError(f"public_settings must list some of {list(self.settings)}, but got {public_settings!r}")
         self.aio = AsyncClient(self)
         """The same requests as coroutines, for `async def` handlers."""
         self._options: Json = {
@@ -93,6 +98,7 @@ class App(Client, Handlers):
             **({} if deadline is None else {"deadlineMs": round(deadline * 1000)}),
             "standby": standby or os.environ.get("VANTAGE_STANDBY") == "1",
             "settings": dict(self.settings),
+            "publicSettings": list(public_settings),
             "description": (description or sys.modules["__main__"].__doc__ or "").strip().partition("\n")[0][:200],
         }
         self._keep_flows = keep_flows

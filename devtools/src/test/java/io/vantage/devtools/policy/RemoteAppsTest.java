@@ -468,7 +468,8 @@ class RemoteAppsTest {
               0,
               false,
               "",
-              "{}");
+              "{}",
+              List.of());
       var apps = replica(home).controller().remoteApps();
       at(home, () -> client.subscriber = apps.subscribe(wanted, client));
       return client;

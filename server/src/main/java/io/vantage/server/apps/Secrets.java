@@ -35,7 +35,11 @@ public record Secrets(Function<String, Predicate<String>> isPublic) {
   }
 
   private static Set<String> declaredBy(String app, AppControl apps) {
-    return apps.local.defaultSettings(app).map(Secrets::declaredIn).orElse(Set.of());
+    return apps.remote
+        .subscriptionOf(app)
+        .map(each -> Set.copyOf(each.publicSettings()))
+        .or(() -> apps.local.defaultSettings(app).map(Secrets::declaredIn))
+        .orElse(Set.of());
   }
 
   private static Set<String> declaredIn(Record settings) {

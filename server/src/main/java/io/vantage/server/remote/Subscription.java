@@ -20,6 +20,7 @@ import java.util.List;
  * @param attempt how often that process has tried to subscribe before
  * @param standby whether the app waits until no other copy runs, instead of replacing that copy
  * @param defaults the default settings, as a JSON object
+ * @param publicSettings the names of the settings that are no secrets
  */
 public record Subscription(
     String app,
@@ -33,7 +34,8 @@ public record Subscription(
     long attempt,
     boolean standby,
     String description,
-    String defaults) {
+    String defaults,
+    List<String> publicSettings) {
   Subscription startedAt(long millis) {
     return new Subscription(
         app,
@@ -47,7 +49,8 @@ public record Subscription(
         attempt,
         standby,
         description,
-        defaults);
+        defaults,
+        publicSettings);
   }
 
   boolean takes(DatapathId dpid, PacketFields packet) {

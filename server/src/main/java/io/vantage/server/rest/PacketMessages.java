@@ -82,7 +82,8 @@ final class PacketMessages {
       @Default("0") long attempt,
       @Default("false") boolean standby,
       @Default("\"\"") @Bounds(max = 200) String description,
-      @Default("{}") ObjectNode settings) {
+      @Default("{}") ObjectNode settings,
+      @Default("[]") @Bounds(max = 1000) List<String> publicSettings) {
     SubscribeMessage {
       if (!app.matches("[a-z][a-z0-9_-]*") || List.of("core", "requests", "rest").contains(app)) {
         throw new InvalidFieldException(
@@ -110,7 +111,8 @@ final class PacketMessages {
           attempt,
           standby,
           description,
-          settings.toString());
+          settings.toString(),
+          List.copyOf(publicSettings));
     }
   }
 
