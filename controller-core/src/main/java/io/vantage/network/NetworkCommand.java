@@ -430,6 +430,26 @@ public sealed interface NetworkCommand {
     }
   }
 
+  /**
+   * Applies a migration to the rules and groups of some owners, all at once. Several replicas may
+   * propose it, so it has no effect unless a rule that it changes is still the same.
+   *
+   * @param witness the key of that rule
+   * @param revision the revision of that rule
+   */
+  record MigrateTables(
+      FlowKey witness, long revision, List<String> owners, TableMigration migration)
+      implements ForSwitch {
+    public MigrateTables {
+      owners = List.copyOf(owners);
+    }
+
+    @Override
+    public DatapathId dpid() {
+      return witness.dpid();
+    }
+  }
+
   /** Deletes flow rules from a switch. */
   record RemoveFlows(DatapathId dpid, List<FlowKey> keys) implements ForSwitch {
     public RemoveFlows {

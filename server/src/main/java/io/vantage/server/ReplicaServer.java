@@ -17,7 +17,8 @@ import io.vantage.openflow.connection.ConnectionRelays;
 import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
 import io.vantage.server.admin.Health;
-import io.vantage.server.backup.Backups;
+import io.vantage.server.backup.OldTables;
+import io.vantage.server.backup.RestoreGate;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.ReplicaSettings.TlsSettings;
 import io.vantage.server.events.Subscribers;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaServer.class);
   private static final int REFRESH_SECONDS = 2;
-  private static final int RESTORE_POLL_MILLIS = 100;
+  private static final int MIGRATION_RETRY_SECONDS = 2;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
   private final ReplicaSettings settings;
@@ -79,7 +80,11 @@ public final class ReplicaServer implements AutoCloseable {
     this.controller = new Controller(settings, Controller.Environment.real(peerTls));
     Cluster cluster = controller.cluster();
     Southbound southbound = controller.southbound();
-    this.switches = new OpenFlowServer(openflowSettings, southbound);
+    this.switches =
+        new OpenFlowServer(
+            openflowSettings,
+            new RestoreGate(
+                southbound, controller.network().view(), settings.openflow().awaitRestore()));
     Masters masters = new Masters(cluster, controller.network().view());
     southbound.setRelays(
         new ConnectionRelays(
@@ -206,13 +211,7 @@ public final class ReplicaServer implements AutoCloseable {
         settings.dataDirectory());
     try {
       controller.start().whenComplete(this::onJoined);
-      if (settings.openflow().awaitsRestore()) {
-        LOG.info(
-            "openflow.await-restore is set, so switches are accepted only after 'vantage restore'");
-        scheduler.execute(this::listenAfterRestore);
-      } else {
-        openflowAddress = Optional.of(switches.start());
-      }
+      openflowAddress = Optional.of(switches.start());
       rest = Optional.of(startRestServer());
       scheduler.scheduleWithFixedDelay(
           this::refreshCredentials, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
@@ -222,27 +221,26 @@ public final class ReplicaServer implements AutoCloseable {
     }
   }
 
-  private boolean awaitsRestore() {
-    return settings.openflow().awaitsRestore()
-        && !controller.network().view().configuration().containsKey(Backups.RESTORED_KEY);
-  }
-
-  private void listenAfterRestore() {
-    if (awaitsRestore()) {
-      scheduler.schedule(this::listenAfterRestore, RESTORE_POLL_MILLIS, TimeUnit.MILLISECONDS);
-      return;
-    }
-    try {
-      openflowAddress = Optional.of(switches.start());
-    } catch (UncheckedIOException e) {
-      LOG.error("{}", e.getCause().getMessage());
-    }
+  /** Moves the rules of earlier releases, and tries again until a majority has committed that. */
+  private void migrate() {
+    var _ =
+        OldTables.migrate(controller.network())
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                ready.complete(null);
+              } else {
+                LOG.warn("cannot migrate the stored rules yet: {}", failure.getMessage());
+                Async.tryExecute(
+                    task -> scheduler.schedule(task, MIGRATION_RETRY_SECONDS, TimeUnit.SECONDS),
+                    this::migrate);
+              }
+            });
   }
 
   private void onJoined(Void unused, Throwable failure) {
     if (failure == null) {
       LOG.info("every partition has a leader, and this replica is up to date");
-      ready.complete(null);
+      migrate();
     } else {
       LOG.error("the cluster did not start", failure);
       ready.completeExceptionally(failure);
@@ -254,7 +252,7 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   private boolean acceptsSwitches() {
-    return openflowAddress.isPresent() || awaitsRestore();
+    return openflowAddress.isPresent();
   }
 
   /**

@@ -8,8 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -20,7 +18,7 @@ import java.util.Optional;
 public record ClusterLabel(Path directory) {
 
   /** Returns whether a replica has stored the data of any cluster in the directory. */
-  public boolean hasData() {
+  private boolean hasData() {
     return Files.exists(directory.resolve(ReplicaDirectory.PARTITIONS));
   }
 
@@ -58,10 +56,5 @@ public record ClusterLabel(Path directory) {
     return Files.exists(file)
         ? DurableFiles.verified(Files.readAllBytes(file)).map(text -> new String(text, UTF_8))
         : Optional.of("");
-  }
-
-  /** Returns an ID for a new cluster. */
-  public static String newId() {
-    return HexFormat.of().toHexDigits(new SecureRandom().nextLong());
   }
 }

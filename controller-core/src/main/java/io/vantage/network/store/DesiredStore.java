@@ -104,6 +104,14 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     return of(dpid).values().stream().sorted(kind.order()).toList();
   }
 
+  /** Returns the values of {@link #inOrder}, except those that are being removed. */
+  List<V> values(DatapathId dpid) {
+    return inOrder(dpid).stream()
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
+        .map(kind.value())
+        .toList();
+  }
+
   /**
    * Returns a copy of all entries, by switch, in the same order on all replicas. The thread that
    * iterates does the sorting.

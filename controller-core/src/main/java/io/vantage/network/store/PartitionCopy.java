@@ -88,10 +88,7 @@ record PartitionCopy(
             switches.stream().map(Contents::known).toList(),
             desired(switches, Contents::meters).map(MeterEntry::meter).toList(),
             desired(switches, Contents::groups).map(GroupEntry::group).toList(),
-            desired(switches, Contents::flows)
-                .map(FlowEntry::rule)
-                .filter(rule -> !rule.hasTimeout())
-                .toList(),
+            desired(switches, Contents::flows).map(FlowEntry::rule).toList(),
             entries,
             configuration));
   }

@@ -38,19 +38,23 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.OutdatedDecisionException;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StaleVersionException;
+import io.vantage.network.TableMigration;
 import io.vantage.network.store.MoveState.Frozen;
 import io.vantage.network.store.MoveState.Gone;
 import io.vantage.network.store.MoveState.Owned;
 import io.vantage.network.store.MoveState.Staged;
 import io.vantage.network.topology.SwitchState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Holds the whole state of one partition, and applies commands to it. */
@@ -139,7 +143,33 @@ final class PartitionState {
     register(
         38, RaiseGeneration.class, c -> topology.raiseGeneration(c.dpid(), c.observed(), term));
     register(47, IfRevision.class, this::applyIfRevisionMatches);
+    register(170, NetworkCommand.MigrateTables.class, this::migrateTables);
     register(160, NetworkCommand.SwitchDecision.class, this::applyIfCurrent);
+  }
+
+  private void migrateTables(NetworkCommand.MigrateTables command) {
+    DatapathId dpid = command.dpid();
+    if (flows.revision(dpid, command.witness()) != command.revision()) {
+      return;
+    }
+    TableMigration migration = command.migration();
+    List<FlowRule> old =
+        flows.values(dpid).stream()
+            .filter(rule -> command.owners().contains(rule.owner()))
+            .filter(rule -> !migration.apply(rule).equals(rule))
+            // A table is filled before any rule leads to it.
+            .sorted(Comparator.comparingInt(FlowRule::table).reversed())
+            .toList();
+    List<FlowRule> moved = old.stream().map(migration::apply).toList();
+    Set<FlowKey> stay = moved.stream().map(FlowRule::key).collect(Collectors.toSet());
+    flows.add(dpid, moved);
+    groups.add(
+        dpid,
+        groups.values(dpid).stream()
+            .filter(group -> command.owners().contains(group.owner()))
+            .map(migration::apply)
+            .toList());
+    flows.remove(dpid, old.stream().map(FlowRule::key).filter(key -> !stay.contains(key)).toList());
   }
 
   private void addFlowsOfApp(DatapathId dpid, List<FlowRule> rules, List<String> apps) {

@@ -18,11 +18,15 @@ import io.vantage.network.NetworkCommand.RemoveFlows;
 import io.vantage.network.NetworkCommand.StageSwitch;
 import io.vantage.network.NetworkCommand.UnfreezeSwitch;
 import io.vantage.network.NetworkCommand.UnstageSwitch;
+import io.vantage.network.StateKey;
 import io.vantage.network.SwitchImage;
+import io.vantage.network.TableMigration;
 import io.vantage.network.TestNetwork;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -70,7 +74,7 @@ class PartitionCopyTest {
   }
 
   @Test
-  void shouldOmitWhatIsRemovedOrExpires() {
+  void shouldOmitWhatIsBeingRemoved() {
     FlowRule kept = FlowRule.on(SWITCH).table(0).priority(1).build();
     FlowRule leaving = FlowRule.on(SWITCH).table(0).priority(2).build();
     FlowRule timed = FlowRule.on(SWITCH).table(0).idleTimeoutSeconds(10).build();
@@ -78,7 +82,41 @@ class PartitionCopyTest {
     apply(0, new AddFlows(SWITCH, List.of(kept, leaving, timed)));
     apply(0, new RemoveFlows(SWITCH, List.of(leaving.key())));
 
-    assertThat(view.desired(DATA).orElseThrow().flows()).containsExactly(kept);
+    assertThat(view.desired(DATA).orElseThrow().flows()).containsExactly(kept, timed);
+  }
+
+  @Test
+  void shouldMigrateTablesOnceEvenIfSeveralReplicasProposeIt() {
+    FlowRule first = FlowRule.on(SWITCH).table(20).gotoTable(60).owner("cli").build();
+    FlowRule second = FlowRule.on(SWITCH).table(60).owner("cli").build();
+    FlowRule ofVantage = FlowRule.on(SWITCH).table(20).priority(0).owner("core").build();
+    apply(0, TestNetwork.connectCommand(SWITCH, 1));
+    apply(0, new AddFlows(SWITCH, List.of(first, second, ofVantage)));
+    TableMigration migration = new TableMigration(List.of(20, 60), List.of(60, 61));
+    NetworkCommand command =
+        new NetworkCommand.MigrateTables(
+            first.key(),
+            view.flow(first.key()).orElseThrow().revision(),
+            List.of("cli"),
+            migration);
+
+    apply(0, command);
+    apply(0, command);
+
+    assertThat(view.desired(DATA).orElseThrow().flows())
+        .containsExactly(ofVantage, migration.apply(second), migration.apply(first));
+  }
+
+  @Test
+  void shouldFindAnAppThatOverflowsFewerPartitions() {
+    Map<StateKey, String> entries = new HashMap<>();
+    IntStream.rangeClosed(0, StateStore.MAX_ENTRIES_PER_APP)
+        .forEach(i -> entries.put(new StateKey("large", "map.m", "k" + i), ""));
+    DesiredState state =
+        new DesiredState(List.of(), List.of(), List.of(), List.of(), entries, Map.of());
+
+    assertThat(state.appThatOverflows(key -> key.partitionAmong(2))).isEmpty();
+    assertThat(state.appThatOverflows(key -> key.partitionAmong(1))).contains("large");
   }
 
   @Test

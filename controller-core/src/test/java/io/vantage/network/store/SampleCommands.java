@@ -32,6 +32,7 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.StateKey;
 import io.vantage.network.SwitchImage;
+import io.vantage.network.TableMigration;
 import io.vantage.network.TestNetwork;
 import java.net.InetAddress;
 import java.util.List;
@@ -52,7 +53,8 @@ final class SampleCommands {
   private SampleCommands() {}
 
   static List<NetworkCommand> all() {
-    return Stream.of(settled(), moves(), states(), conditional(), declared(), decisions())
+    return Stream.of(
+            settled(), moves(), states(), conditional(), declared(), decisions(), migrations())
         .flatMap(List::stream)
         .toList();
   }
@@ -93,6 +95,15 @@ final class SampleCommands {
                     .actions(new Action.Push(Field.REG0), new Action.Pop(Field.REG1))
                     .build()),
             List.of("app")));
+  }
+
+  private static List<NetworkCommand> migrations() {
+    return List.of(
+        new NetworkCommand.MigrateTables(
+            FlowRule.on(SWITCH).table(20).build().key(),
+            7,
+            List.of("cli"),
+            new TableMigration(List.of(20), List.of(60))));
   }
 
   private static List<NetworkCommand> decisions() {

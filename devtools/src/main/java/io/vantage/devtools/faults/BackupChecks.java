@@ -113,7 +113,7 @@ final class BackupChecks {
         replica,
         "restore",
         () -> {
-          backupsOfOwnerOnly(replica).restore(file, false);
+          backupsOfOwnerOnly(replica).restore(file, false, () -> {});
           restoresDone++;
           if (noEarlierRestorePending && restoresBegun == number) {
             compare(replica, file, OWNER);
@@ -183,11 +183,11 @@ final class BackupChecks {
         replica,
         "last restore",
         () -> {
-          backups.restore(file, false);
+          backups.restore(file, false, () -> {});
           owners.forEach(owner -> compare(replica, file, owner));
           // The built-in apps at once adapt their rules to the present hosts and links again.
           restrict(backups, owners, backups.isInternalKey())
-              .restore(file, true)
+              .restore(file, true, () -> {})
               .changes(MAX_ITEMS)
               .forEach(
                   change -> history.violation("a second restore would make the change " + change));

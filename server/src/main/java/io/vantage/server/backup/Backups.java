@@ -4,13 +4,16 @@ import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.apps.acl.Acl;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.Intents;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.Assignment;
 import io.vantage.network.FactStore;
 import io.vantage.network.Network;
@@ -27,8 +30,10 @@ import io.vantage.network.store.NetworkTypes;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.supervisor.DesiredApp;
 import io.vantage.server.apps.supervisor.Release;
+import io.vantage.server.security.Tokens;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +41,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -61,7 +68,7 @@ public record Backups(
     Predicate<String> isInternalOwner,
     Predicate<String> isInternalKey) {
 
-  /** The configuration key that is set when a restore has completed. */
+  /** The configuration key that is set when a restore or an import has completed. */
   public static final String RESTORED_KEY = "backup.restored";
 
   /** The timeout of each step. It is longer than the cluster's own timeouts. */
@@ -106,7 +113,13 @@ public record Backups(
             jars.add(Await.result(jar, TIMEOUT, missing));
           }
         });
-    return new BackupFile(created, state, jars);
+    return new BackupFile(created, with(Tokens.issuedIn(view.configuration()), state), jars);
+  }
+
+  private static DesiredState with(Map<String, String> tokens, DesiredState state) {
+    Map<String, String> configuration = new TreeMap<>(state.configuration());
+    configuration.putAll(tokens);
+    return state.withConfiguration(configuration);
   }
 
   /**
@@ -145,11 +158,12 @@ public record Backups(
   }
 
   private DesiredState withoutInternals(DesiredState state, Predicate<String> skipsFactsOf) {
+    DesiredState others = state.without((owner, _) -> isInternalOwner.test(owner));
     return new DesiredState(
         state.switches(),
-        state.meters().stream().filter(meter -> !isInternalOwner.test(meter.owner())).toList(),
-        state.groups().stream().filter(group -> !isInternalOwner.test(group.owner())).toList(),
-        state.flows().stream().filter(rule -> !isInternalOwner.test(rule.owner())).toList(),
+        others.meters(),
+        others.groups(),
+        others.flows().stream().filter(TimedRules::isSaved).toList(),
         Maps.filterKeys(
             state.entries(),
             key ->
@@ -174,26 +188,64 @@ public record Backups(
    * fails, a second call applies the remaining changes.
    *
    * @param dryRun whether to only compute the changes, without applying them
+   * @param settle waits until the switches have caught up with the changes so far
    */
-  public Difference restore(BackupFile backup, boolean dryRun) {
+  public Difference restore(BackupFile backup, boolean dryRun, Runnable settle) {
     // A running app keeps its own facts true. Older ones could open a denial for a moment.
-    Predicate<String> willRun =
-        app ->
-            Optional.ofNullable(backup.state().configuration().get(DesiredApp.key(app)))
-                .flatMap(DesiredApp::parse)
-                .map(DesiredApp::run)
-                .orElseGet(() -> apps.runsByDefault(app));
-    Difference difference =
-        new Difference(
-            withoutInternals(read(false), willRun),
-            assignPartitions(withoutInternals(backup.state(), willRun)));
+    Predicate<String> willRun = app -> runsIn(backup.state(), app);
+    // The same holds for the rules that it computes for a connected switch. Any other switch needs
+    // them when it connects.
+    Set<DatapathId> connected = Set.copyOf(view.topology().connected());
+    Set<String> computing = Set.copyOf(Sets.filter(BuiltInApps.names(), willRun::test));
+    BiPredicate<String, DatapathId> isComputed =
+        (owner, dpid) -> computing.contains(owner) && connected.contains(dpid);
+
+    DesiredState current = withoutInternals(read(false), willRun).without(isComputed);
+    DesiredState saved = withoutInternals(migrated(backup.state()), willRun).without(isComputed);
+    Duration age = Duration.between(backup.created(), Instant.now());
+    DesiredState target =
+        with(
+                Tokens.toRestore(backup.state().configuration(), view.configuration()),
+                assignPartitions(saved))
+            .withFlows(TimedRules.aged(saved.flows(), age, current.flows()));
+    Difference difference = plan(current, target);
     if (!dryRun) {
       backup.jars().forEach(jar -> Await.result(apps.jars.share(jar), TIMEOUT, NO_MAJORITY));
-      apply(difference);
-      if (!view.configuration().containsKey(RESTORED_KEY)) {
-        commit(List.of(new NetworkCommand.SetConfiguration(RESTORED_KEY, "true")), INTERRUPTED);
-      }
+      apply(current, target, settle);
     }
+    return difference;
+  }
+
+  private boolean runsIn(DesiredState state, String app) {
+    return Optional.ofNullable(state.configuration().get(DesiredApp.key(app)))
+        .flatMap(DesiredApp::parse)
+        .map(DesiredApp::run)
+        .orElseGet(() -> apps.runsByDefault(app));
+  }
+
+  private static DesiredState migrated(DesiredState state) {
+    try {
+      return OldTables.migrate(state);
+    } catch (IllegalArgumentException e) {
+      throw ApiException.badRequest("body", "cannot be migrated: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Returns the changes that lead to a state.
+   *
+   * @throws ApiException if this cluster would refuse one of them halfway
+   */
+  Difference plan(DesiredState current, DesiredState target) {
+    Optional<String> tooLarge = target.appThatOverflows(view::partitionOf);
+    if (tooLarge.isPresent()) {
+      throw ApiException.badRequest(
+          "body",
+          "has more entries of app %s than fit into this cluster. Use one that was created with more partitions"
+              .formatted(tooLarge.get()));
+    }
+    Difference difference = new Difference(current, TimedRules.keptIn(target, current));
+    difference.steps(view).forEach(Backups::windows);
     return difference;
   }
 
@@ -211,27 +263,38 @@ public record Backups(
             .equals(Set.copyOf(data));
     List<KnownSwitch> switches = new ArrayList<>();
     for (KnownSwitch each : state.switches()) {
-      DatapathId id = each.sw().id();
       switches.add(
-          samePartitions && assignment.isRegional(id)
-              ? each
-              : new KnownSwitch(each.sw(), assignment.choose(id, cluster.ids(), data, Map.of())));
+          samePartitions && assignment.isRegional(each.sw().id()) ? each : assign(each.sw()));
     }
-    return new DesiredState(
-        switches,
-        state.meters(),
-        state.groups(),
-        state.flows(),
-        state.entries(),
-        state.configuration());
+    return state.withSwitches(switches);
   }
 
-  /** Commits the changes, and returns when this replica has applied them. */
-  void apply(Difference difference) {
+  /** Chooses the partition of a switch that is not connected. */
+  KnownSwitch assign(SwitchInfo sw) {
+    return new KnownSwitch(
+        sw, assignment.choose(sw.id(), cluster.ids(), view.dataPartitions(), Map.of()));
+  }
 
-    List<List<NetworkCommand>> windows = new ArrayList<>();
-    difference.steps(view).forEach(step -> windows.addAll(windows(step)));
-    windows.forEach(window -> commit(window, INTERRUPTED));
+  /** Commits the changes that lead to a state, and returns when this replica has applied them. */
+  void apply(DesiredState current, DesiredState target, Runnable settle) {
+    DesiredState reached = current;
+    boolean hasChanged = false;
+    for (DesiredState stage :
+        FirewallStages.between(
+            current, TimedRules.keptIn(target, current), state -> runsIn(state, Acl.NAME))) {
+      Difference difference = new Difference(reached, stage);
+      if (hasChanged && !difference.isEmpty()) {
+        settle.run();
+      }
+      for (List<? extends NetworkCommand> step : difference.steps(view)) {
+        windows(step).forEach(window -> commit(window, INTERRUPTED));
+      }
+      hasChanged |= !difference.isEmpty();
+      reached = stage;
+    }
+    if (!view.configuration().containsKey(RESTORED_KEY)) {
+      commit(List.of(new NetworkCommand.SetConfiguration(RESTORED_KEY, "true")), INTERRUPTED);
+    }
   }
 
   /**

@@ -32,6 +32,7 @@ import io.vantage.runtime.apps.Apps;
 import io.vantage.server.api.cluster.BackupApi.Edit;
 import io.vantage.server.api.cluster.BackupApi.ItemChange;
 import io.vantage.server.apps.supervisor.DesiredApp;
+import io.vantage.server.security.Tokens;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +134,9 @@ public final class Difference {
             rule -> Export.of(rule).without(List.of("table", "priority", "match")));
     entries =
         new Delta<>(
-            Maps.difference(current.entries(), target.entries()), Difference::name, text -> text);
+            Maps.difference(current.entries(), target.entries()),
+            Difference::name,
+            text -> text.replace("\n", "; "));
     configuration =
         new Delta<>(
             Maps.difference(current.configuration(), target.configuration()),
@@ -154,12 +157,17 @@ public final class Difference {
   }
 
   private static String name(StateKey key) {
-    return Export.isIntent(key)
-        ? "intent " + key.key()
-        : "entry %s in %s of app %s".formatted(key.key(), key.collection(), key.app());
+    return AppData.isRoutes(key)
+        ? "routes"
+        : Export.isIntent(key)
+            ? "intent " + key.key()
+            : "entry %s in %s of app %s".formatted(key.key(), key.collection(), key.app());
   }
 
   private static String name(String key) {
+    if (key.startsWith(Tokens.KEY_PREFIX)) {
+      return "token";
+    }
     return key.startsWith(Apps.KEY_PREFIX) ? key.replace('.', ' ') : "configuration " + key;
   }
 

@@ -1,10 +1,12 @@
 package io.vantage.server.backup;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.StoredIntent;
 import io.vantage.model.DatapathId;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.AppStage;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
@@ -22,10 +24,12 @@ import io.vantage.server.api.apps.IntentRequest;
 import io.vantage.server.api.rules.FlowApi.FlowRequest;
 import io.vantage.server.api.rules.GroupApi.GroupRequest;
 import io.vantage.server.api.rules.MeterApi.MeterRequest;
+import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.apps.supervisor.DesiredApp;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -60,18 +64,31 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     intents(state)
         .forEach(
             (key, intent) -> intents.set(key, Json.MAPPER.valueToTree(IntentRequest.of(intent))));
+    AppData.write(state.entries(), document);
     document.putObject("switches").setAll(switches());
     return document;
   }
 
   private ObjectNode app(String name, DesiredApp app) {
     ObjectNode json = object().put("running", app.run());
+    if (!app.run()
+        && outlivesItsApp(name)
+        && state.flows().stream().anyMatch(rule -> rule.owner().equals(name))) {
+      json.put("keepsRules", true);
+    }
     Map<String, JsonNode> settings = new TreeMap<>();
     settings(state, name).forEachEntry(settings::put);
     if (!settings.isEmpty()) {
       json.putObject("settings").setAll(settings);
     }
     return json;
+  }
+
+  /** Returns whether the rules of an owner stay in force when it stops, as those of a policy do. */
+  static boolean outlivesItsApp(String owner) {
+    return BuiltInApps.names().contains(owner)
+        && !BuiltInApps.isForwarder(owner)
+        && !BuiltInApps.create(owner).isOrdinary();
   }
 
   /** Returns the settings of an app that a user has set explicitly. */
@@ -121,7 +138,7 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
         .forEach(
             it -> sectionOf.apply(it.dpid()).withObjectProperty("groups").set(id(it.id()), of(it)));
     state.flows().stream()
-        .filter(this::includes)
+        .filter(includedRules())
         .map(rule -> Map.entry(rule, of(rule)))
         .sorted(
             Comparator.comparingInt((Map.Entry<FlowRule, ObjectNode> it) -> it.getKey().table())
@@ -132,8 +149,17 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     return all;
   }
 
-  boolean includes(FlowRule rule) {
-    return !isApp.test(rule.owner()) && !AppStage.isOwn(rule.table());
+  /** Selects the rules that an export has. */
+  Predicate<FlowRule> includedRules() {
+    Set<DatapathId> withAppTables =
+        Set.copyOf(Maps.filterValues(switchesById(), SwitchInfo::hasAppTables).keySet());
+    return rule ->
+        !isApp.test(rule.owner())
+            && !(AppStage.isOwn(rule.table()) && withAppTables.contains(rule.dpid()));
+  }
+
+  Map<DatapathId, SwitchInfo> switchesById() {
+    return Maps.uniqueIndex(Lists.transform(state.switches(), it -> it.sw()), SwitchInfo::id);
   }
 
   private static String id(int number) {

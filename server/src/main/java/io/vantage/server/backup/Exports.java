@@ -31,8 +31,15 @@ public record Exports(Backups backups, SeerControl seer) {
     return Notation.valueOf(format.name()).write(current(stale).toJson());
   }
 
-  /** Imports a file and returns the changes. A dry run only computes the changes. */
-  public Difference apply(byte[] text, boolean dryRun) {
+  /** The changes of an import, and what its user should know about them. */
+  public record Imported(Difference difference, List<String> warnings) {}
+
+  /**
+   * Imports a file. A dry run only computes the changes.
+   *
+   * @param settle waits until the switches have caught up with the changes so far
+   */
+  public Imported apply(byte[] text, boolean dryRun, Runnable settle) {
     Notation notation = Notation.of(text);
     JsonNode document = notation.read(text);
     Export current = current(false);
@@ -46,11 +53,24 @@ public record Exports(Backups backups, SeerControl seer) {
             ? Long.parseLong(current.state().entries().getOrDefault(INTENT_NUMBERS, "0"))
                 + file.newIntents()
             : backups.count(INTENT_NUMBERS, file.newIntents());
-    Difference difference = new Difference(current.state(), file.targetState(lastNumber));
+    DesiredState target =
+        file.targetState(lastNumber)
+            .withSwitches(file.newSwitches().stream().map(backups::assign).toList());
+    Difference difference = backups.plan(current.state(), target);
     if (!dryRun) {
-      backups.apply(difference);
+      backups.apply(current.state(), target, settle);
+      clear(file.clearedApps(), settle);
     }
-    return difference;
+    return new Imported(difference, file.warnings());
+  }
+
+  /** Removes the rules of apps that are stopping, once they can no longer put them back. */
+  private void clear(Set<String> apps, Runnable settle) {
+    if (!apps.isEmpty()) {
+      settle.run();
+      DesiredState stopped = backups.read(false);
+      backups.apply(stopped, stopped.without((owner, _) -> apps.contains(owner)), settle);
+    }
   }
 
   private Export current(boolean stale) {

@@ -4,21 +4,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static io.vantage.model.InvalidFieldException.checkField;
 import static io.vantage.server.backup.DocumentWalk.unknown;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.toSet;
 
-import com.google.common.collect.Maps;
-import com.google.common.primitives.Longs;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
-import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
-import io.vantage.model.layout.AppStage;
-import io.vantage.model.rule.FlowKey;
-import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.Group;
-import io.vantage.model.rule.Meter;
-import io.vantage.model.text.TargetSwitch;
+import io.vantage.model.SwitchInfo;
 import io.vantage.network.StateKey;
 import io.vantage.network.store.DesiredState;
 import io.vantage.northbound.InvalidSettingException;
@@ -29,23 +20,19 @@ import io.vantage.server.admin.SeerControl;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.apps.IntentRequest;
-import io.vantage.server.api.rules.FlowApi.FlowRequest;
-import io.vantage.server.api.rules.GroupApi;
-import io.vantage.server.api.rules.GroupApi.GroupRequest;
-import io.vantage.server.api.rules.MeterApi.MeterRequest;
 import io.vantage.server.api.schema.FieldError;
-import io.vantage.server.api.schema.Types;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.apps.StoredSettings;
 import io.vantage.server.apps.supervisor.DesiredApp;
-import io.vantage.server.backup.Difference.OnSwitch;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
@@ -57,29 +44,26 @@ import tools.jackson.databind.node.ObjectNode;
  * applying it. It does not change the cluster.
  *
  * <p>Each section of the document replaces everything that an export would contain in that section.
- * If a section or an app is missing from the document, it stays unchanged. This class is not
- * thread-safe.
+ * If a section or an app is missing from the document, it stays unchanged. {@link AppData} and
+ * {@link TimedRules} name the exceptions. This class is not thread-safe.
  */
 final class Import {
   /**
    * The maximum size of one value. It leaves space for the rest of the command that stores the
    * value.
    */
-  private static final int MAX_ITEM_BYTES = 48_000;
+  static final int MAX_ITEM_BYTES = 48_000;
 
   /** The placeholder for the ID of a new intent during validation. */
   private static final IntentId PLACEHOLDER_ID = new IntentId(IntentId.MAX);
 
-  private record AppSection(boolean running, Optional<ObjectNode> settings) {}
+  private record AppSection(
+      boolean running, Optional<Boolean> keepsRules, Optional<ObjectNode> settings) {}
 
   private final Function<JsonNode, AppSection> appReader = Json.requestReader(AppSection.class);
   private final Function<JsonNode, IntentRequest> intentReader =
       Json.requestReader(IntentRequest.class);
-  private final Function<JsonNode, FlowRequest> flowReader = Json.requestReader(FlowRequest.class);
-  private final Function<JsonNode, GroupRequest> groupReader =
-      Json.requestReader(GroupRequest.class);
-  private final Function<JsonNode, MeterRequest> meterReader =
-      Json.requestReader(MeterRequest.class);
+
   private final Function<JsonNode, String> textReader = Json.requestReader(String.class);
 
   private final AppControl apps;
@@ -90,9 +74,9 @@ final class Import {
   private final Map<String, String> configuration;
   private final Map<StateKey, String> entries;
   private final Map<String, IntentRequest> newIntents = new LinkedHashMap<>();
-  private final Map<FlowKey, FlowRule> flows;
-  private final Map<OnSwitch, Group> groups;
-  private final Map<OnSwitch, Meter> meters;
+  private final AppData appData;
+  private final SwitchSection switches;
+  private final Set<String> cleared = new TreeSet<>();
 
   Import(AppControl apps, SeerControl seer, Export current, Predicate<String> isInternalKey) {
     this.apps = apps;
@@ -101,9 +85,8 @@ final class Import {
     this.isInternalKey = isInternalKey;
     configuration = new TreeMap<>(current.state().configuration());
     entries = new TreeMap<>(current.state().entries());
-    flows = new LinkedHashMap<>(Maps.uniqueIndex(current.state().flows(), FlowRule::key));
-    groups = new LinkedHashMap<>(Maps.uniqueIndex(current.state().groups(), OnSwitch::of));
-    meters = new LinkedHashMap<>(Maps.uniqueIndex(current.state().meters(), OnSwitch::of));
+    appData = new AppData(entries, walk);
+    switches = new SwitchSection(current, walk);
   }
 
   /**
@@ -124,13 +107,39 @@ final class Import {
             case "configuration" -> configuration(section);
             case "apps" -> walk.fields(name, section, this::app);
             case "intents" -> intents(section);
-            case "switches" -> switches(section);
+            case "routes" -> appData.readRoutes(section);
+            case "maps" -> appData.readMaps(section);
+            case "counters" -> appData.readCounters(section);
+            case "switches" -> switches.read(section);
             default ->
                 throw unknown(
-                    "section", name, List.of("apps", "configuration", "intents", "switches"));
+                    "section",
+                    name,
+                    List.of(
+                        "apps",
+                        "configuration",
+                        "counters",
+                        "intents",
+                        "maps",
+                        "routes",
+                        "switches"));
           }
         });
     return walk.errors();
+  }
+
+  /** Returns the switches that the document has rules for, and that the cluster does not know. */
+  Collection<SwitchInfo> newSwitches() {
+    return switches.newSwitches.values();
+  }
+
+  /** Returns the apps that the import stops, and whose rules it must remove. */
+  Set<String> clearedApps() {
+    return cleared;
+  }
+
+  List<String> warnings() {
+    return switches.warnings;
   }
 
   /** Returns the number of new intents, each of which needs an ID. */
@@ -150,9 +159,9 @@ final class Import {
     }
     return new DesiredState(
         List.of(),
-        List.copyOf(meters.values()),
-        List.copyOf(groups.values()),
-        List.copyOf(flows.values()),
+        List.copyOf(switches.meters.values()),
+        List.copyOf(switches.groups.values()),
+        List.copyOf(switches.flows.values()),
         entries,
         configuration);
   }
@@ -185,6 +194,12 @@ final class Import {
     }
     if (request.running != app.run()) {
       configuration.put(DesiredApp.key(name), app.next(request.running, "").text());
+    }
+    if (app.run()
+        && !request.running
+        && Export.outlivesItsApp(name)
+        && !request.keepsRules.orElse(false)) {
+      cleared.add(name);
     }
     String text = request.settings.map(JsonNode::toString).orElse("{}");
     ObjectNode settings =
@@ -229,91 +244,7 @@ final class Import {
     entries.put(IntentStore.keyOf(name), IntentCodec.encode(intent));
   }
 
-  private void switches(JsonNode section) {
-    flows.values().removeIf(current::includes);
-    groups.values().removeIf(group -> !current.isApp().test(group.owner()));
-    meters.values().removeIf(meter -> !current.isApp().test(meter.owner()));
-    Set<DatapathId> known =
-        current.state().switches().stream().map(it -> it.sw().id()).collect(toSet());
-    walk.fields(
-        "switches",
-        section,
-        (id, node) -> {
-          DatapathId dpid = DatapathId.parse(id);
-          checkArgument(known.contains(dpid), "no switch %s. It must have connected once", dpid);
-          walk.fields(
-              "switches." + id,
-              node,
-              (kind, items) -> items("switches." + id + "." + kind, kind, dpid, items));
-        });
-  }
-
-  private void items(String path, String kind, DatapathId dpid, JsonNode items) {
-    switch (kind) {
-      case "flows" -> {
-        checkArgument(
-            items.isArray() || items.isNull(), "must be a list, got %s", Types.kind(items));
-        for (int i = 0; i < items.size(); i++) {
-          JsonNode item = items.get(i);
-          walk.at(path + "[" + i + "]", () -> flow(dpid, flowReader.apply(item)));
-        }
-      }
-      case "groups" ->
-          walk.fields(
-              path,
-              items,
-              (id, item) -> {
-                Group group = groupReader.apply(item).toGroup(dpid, id(id, 0, GroupApi.MAX_ID));
-                add(groups, OnSwitch.of(group), group, Group::owner, "ID");
-              });
-      case "meters" ->
-          walk.fields(
-              path,
-              items,
-              (id, item) -> {
-                Meter meter = meterReader.apply(item).toMeter(dpid, id(id, 1, Integer.MAX_VALUE));
-                add(meters, OnSwitch.of(meter), meter, Meter::owner, "ID");
-              });
-      default -> throw unknown("field", kind, List.of("flows", "groups", "meters"));
-    }
-  }
-
-  private void flow(DatapathId dpid, FlowRequest request) {
-    checkField(request.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
-    FlowRule rule = request.toRule(dpid, TargetSwitch.ANY);
-    checkArgument(
-        !rule.allows() && !AppStage.isOwn(rule.table()) && !AppStage.combines(rule.table()),
-        "the action allow, and the tables 20 to 51 and from 246 on, are for apps. Use goto_table, or another table");
-    checkArgument(
-        !rule.hasTimeout(), "a rule with a timeout cannot be kept. Use 'vantage flow add'");
-    add(flows, rule.key(), rule, FlowRule::owner, "table, priority and match");
-  }
-
-  private <K, V> void add(
-      Map<K, V> all, K key, V item, Function<V, String> owner, String keyFields) {
-    String itemOwner = owner.apply(item);
-    checkField(
-        !current.isApp().test(itemOwner),
-        "owner",
-        "%s makes its own. Choose another name",
-        itemOwner);
-    V other = all.putIfAbsent(key, item);
-    if (other != null) {
-      String otherItem =
-          current.isApp().test(owner.apply(other))
-              ? "one of app " + owner.apply(other)
-              : "an earlier one";
-      throw new IllegalArgumentException("has the same " + keyFields + " as " + otherItem);
-    }
-  }
-
-  private static int id(String text, long min, long max) {
-    Long id = Longs.tryParse(text);
-    checkArgument(id != null && id >= min && id <= max, "must be an ID from %s to %s", min, max);
-    return id.intValue();
-  }
-
-  private static String requireMaxSize(String value) {
+  static String requireMaxSize(String value) {
     int bytes = value.getBytes(UTF_8).length;
     checkArgument(bytes <= MAX_ITEM_BYTES, "has %s bytes. At most %s fit", bytes, MAX_ITEM_BYTES);
     return value;

@@ -69,7 +69,7 @@ public record ReplicaSettings(
       int maxConnections,
       Duration echoInterval,
       Optional<TlsSettings> tls,
-      boolean awaitsRestore) {}
+      AwaitRestore awaitRestore) {}
 
   /**
    * PEM files for TLS.

@@ -55,6 +55,15 @@ public final class SettingsReader {
 
   private static final Map<String, Boolean> FLAGS = ImmutableMap.of("false", false, "true", true);
 
+  private static final Map<String, AwaitRestore> AWAIT_RESTORE =
+      ImmutableMap.of(
+          "auto",
+          AwaitRestore.IF_IT_HAS_DENIALS,
+          "true",
+          AwaitRestore.ALWAYS,
+          "false",
+          AwaitRestore.NEVER);
+
   /** The policies for a switch that is not listed. */
   private static final Map<String, Assignment> POLICIES =
       ImmutableMap.of("regional", Assignment.REGIONAL, "hash", Assignment.HASH);
@@ -282,7 +291,7 @@ public final class SettingsReader {
         values.integer("max-connections", 1, 65535),
         values.duration("echo-interval", Duration.ofMillis(20), MINUTE),
         tls,
-        values.choice("await-restore", FLAGS));
+        values.choice("await-restore", AWAIT_RESTORE));
   }
 
   private Optional<TlsSettings> tls(ConfigValues values) {

@@ -2,7 +2,6 @@ package io.vantage.server.local;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.vantage.cluster.raft.ClusterLabel;
 import io.vantage.server.config.SettingsReader;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -201,10 +202,16 @@ public record LocalCluster(Path directory) {
     return replicas;
   }
 
+  /** Returns a value for the setting {@code cluster.id} of a new cluster. */
+  public static String newId() {
+    return HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+  }
+
   /** Returns the ID that the settings give the existing data, or a new one if there is no data. */
   private String id() {
-    if (possibleReplicas().noneMatch(replica -> new ClusterLabel(replica.data()).hasData())) {
-      return ClusterLabel.newId();
+    if (possibleReplicas()
+        .noneMatch(replica -> Files.exists(replica.data().resolve("partitions")))) {
+      return newId();
     }
     return replicas().stream()
         .map(replica -> SettingsReader.values(replica.configFile()).get("cluster.id"))

@@ -100,6 +100,7 @@ public record LocalClusterPlan(
     values.put("openflow.port", LocalReplica.OPENFLOW_PORT);
     values.put("http.bind", replica.host());
     values.put("http.port", LocalReplica.HTTP_PORT);
+    values.putIfAbsent("openflow.await-restore", "false");
     values.put("apps", apps);
     values.put("logging.directory", replica.logFile().getParent().toString());
     if (overWan) {

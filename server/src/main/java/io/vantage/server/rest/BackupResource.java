@@ -3,6 +3,10 @@ package io.vantage.server.rest;
 import io.vantage.server.admin.Administration;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.BackupApi;
+import io.vantage.server.api.cluster.BackupApi.ApplyOptions;
+import io.vantage.server.api.cluster.BackupApi.DifferenceResponse;
+import io.vantage.server.api.cluster.BackupApi.Edit;
+import io.vantage.server.api.cluster.BackupApi.ExportFormat;
 import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.api.schema.Types;
 import io.vantage.server.apps.Secrets;
@@ -30,7 +34,13 @@ record BackupResource(
 
   @Override
   public DifferenceResponse restoreBackup(ApplyOptions options, byte[] backup) {
-    return limit.call(() -> toResponse(backups.restore(parse(backup), options.dryRun()), options));
+    return limit.call(() ->
+        toResponse(
+            backups.restore(parse(backup), options.dryRun(), this::settle), List.of(), options));
+  }
+
+  private void settle() {
+    new ConvergenceResource(admin.switches, admin.apps).settle();
   }
 
   private static BackupFile parse(byte[] backup) {
@@ -58,16 +68,20 @@ record BackupResource(
 
   @Override
   public DifferenceResponse importState(ApplyOptions options, byte[] export) {
-    return limit.call(() -> toResponse(exports.apply(export, options.dryRun()), options));
+    return limit.call(() -> {
+      Exports.Imported imported = exports.apply(export, options.dryRun(), this::settle);
+      return toResponse(imported.difference(), imported.warnings(), options);
+    });
   }
 
-  private DifferenceResponse toResponse(Difference difference, ApplyOptions options) {
+  private DifferenceResponse toResponse(
+      Difference difference, List<String> warnings, ApplyOptions options) {
     return new DifferenceResponse(
         options.dryRun(),
         difference.count(Edit.ADD),
         difference.count(Edit.CHANGE),
         difference.count(Edit.REMOVE),
         difference.changes(options.limit()),
-        options.dryRun() ? List.of() : admin.access.withWarningIfNotInForce(List.of()));
+        options.dryRun() ? warnings : admin.access.withWarningIfNotInForce(warnings));
   }
 }

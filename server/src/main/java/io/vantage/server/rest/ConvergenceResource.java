@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.server.admin.Await;
 import io.vantage.server.admin.SwitchConnections;
 import io.vantage.server.api.apps.AppOnReplica;
@@ -14,6 +15,8 @@ import java.util.Map;
 /** Serves the state of convergence. */
 record ConvergenceResource(SwitchConnections switches, AppControl apps) implements ConvergenceApi {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration MAX_SETTLING = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   @Override
   public ConvergenceResponse getConvergence() {
@@ -22,6 +25,14 @@ record ConvergenceResource(SwitchConnections switches, AppControl apps) implemen
       work = Await.result(switches.pendingWork(), TIMEOUT, "the leaders do not answer");
     }
     return new ConvergenceResponse(work.isEmpty(), work);
+  }
+
+  /** Waits until the network has converged. A network that is never idle ends the wait too. */
+  void settle() {
+    long end = System.nanoTime() + MAX_SETTLING.toNanos();
+    while (!getConvergence().converged() && System.nanoTime() - end < 0) {
+      Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
+    }
   }
 
   /** An app reports its work only when it runs. */

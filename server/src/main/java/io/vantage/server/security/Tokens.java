@@ -1,5 +1,6 @@
 package io.vantage.server.security;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
 import io.vantage.concurrent.Async;
@@ -20,9 +21,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +47,9 @@ public record Tokens(
 
   /** The name of the administrator's token. */
   public static final String ADMIN = "admin";
+
+  /** The configuration key that is set once an issued token has been revoked. */
+  private static final String REVOKED_KEY = KEY_PREFIX + "revoked";
 
   private static final Duration LOGIN_LIFETIME = Duration.ofHours(12);
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(5);
@@ -231,14 +238,49 @@ public record Tokens(
       String name, Role role, TokenKind kind, Optional<Instant> expires, Optional<String> maker) {
     String secret = Credentials.newToken();
     Token token = new Token(hash(secret), name, role, kind, expires, maker);
-    return revoke(stored().filter(old -> !old.isValidAt(clock.instant())).toList())
+    return remove(stored().filter(old -> !old.isValidAt(clock.instant())).toList())
         .thenCompose(
             cleanedUp -> commit(new SetConfiguration(KEY_PREFIX + token.hash(), token.text())))
         .thenApply(done -> new Created(token, secret));
   }
 
+  /** Returns the part of a configuration that holds the issued tokens, for a backup. */
+  public static Map<String, String> issuedIn(Map<String, String> configuration) {
+    return Maps.filterEntries(configuration, entry -> issuedName(entry).isPresent());
+  }
+
+  private static Optional<String> issuedName(Map.Entry<String, String> entry) {
+    return Optional.of(entry.getKey())
+        .filter(key -> key.startsWith(KEY_PREFIX))
+        .flatMap(key -> Token.parse(key.substring(KEY_PREFIX.length()), entry.getValue()))
+        .filter(token -> token.kind() == TokenKind.ISSUED)
+        .map(Token::name);
+  }
+
+  /**
+   * Returns the tokens of a backup that a cluster should get. That is none if the cluster has ever
+   * revoked one, because a revoked token must not return. A name that is in use keeps its token.
+   */
+  public static Map<String, String> toRestore(
+      Map<String, String> saved, Map<String, String> current) {
+    Set<String> names =
+        current.entrySet().stream()
+            .flatMap(entry -> issuedName(entry).stream())
+            .collect(Collectors.toSet());
+    return current.containsKey(REVOKED_KEY)
+        ? Map.of()
+        : Maps.filterEntries(
+            saved, entry -> issuedName(entry).filter(name -> !names.contains(name)).isPresent());
+  }
+
   /** Removes stored tokens. */
   public CompletableFuture<Void> revoke(List<Token> tokens) {
+    return tokens.stream().anyMatch(token -> token.kind() == TokenKind.ISSUED)
+        ? commit(new SetConfiguration(REVOKED_KEY, "true")).thenCompose(_ -> remove(tokens))
+        : remove(tokens);
+  }
+
+  private CompletableFuture<Void> remove(List<Token> tokens) {
     return Async.allOf(
         tokens.stream()
             .map(token -> commit(new RemoveConfiguration(KEY_PREFIX + token.hash())))

@@ -89,7 +89,7 @@ public interface BackupApi {
       diagnostic = true,
       produces = YAML_TYPE,
       notes =
-          "The configuration, apps with their settings, intents, and the flow rules, groups and meters"
+          "The configuration, apps with their settings, intents, routes, the maps of apps, and the flow rules, groups and meters"
               + " that no app has made, in a stable order.")
   @Description("Returns the desired state as YAML or JSON")
   RawResponse exportState(
@@ -103,7 +103,7 @@ public interface BackupApi {
       maxBytes = MAX_EXPORT_BYTES,
       notes =
           "The body is an export. Each of its sections replaces that part of the"
-              + " cluster's state, except that apps are"
+              + " cluster's state, except that apps, entries of maps and rules with a timeout are"
               + " never removed."
               + SAFE_TO_RETRY_NOTE)
   @Description("Replaces the desired state with that of an export")

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Writes the desired state as YAML or JSON.",
       "The order is stable, so you can edit the file and keep it in git. It has the configuration, apps with their"
-          + " settings, intents, and the flow rules, groups and meters that no app has made."
+          + " settings, intents, routes, the maps of apps, and the flow rules, groups and meters that no app has made."
     },
     footer = "  vantage export network.yaml")
 public final class ExportCommand implements Runnable {

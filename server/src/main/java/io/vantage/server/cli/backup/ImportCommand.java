@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Applies a file that 'vantage export' has written.",
       "Each section of the file replaces that part of the cluster's state, except"
-          + " that apps are never removed. "
+          + " that apps, entries of maps and rules with a timeout are never removed. "
           + Upload.REPEATABLE
     },
     footer = "  vantage import network.yaml --dry-run")

@@ -7,7 +7,6 @@ import com.google.common.net.InternetDomainName;
 import com.typesafe.config.ConfigUtil;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.raft.ClusterLabel;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
@@ -107,7 +106,7 @@ public final class InitCommand extends LocalCommand {
     Files.createDirectories(directory);
     Authority authority = Authority.create(files());
     files().createToken();
-    String clusterId = ClusterLabel.newId();
+    String clusterId = LocalCluster.newId();
     for (Replica member : members) {
       authority.issueToReplica(member.id().name(), List.of(member.host()), Authority.DAYS);
       Files.writeString(

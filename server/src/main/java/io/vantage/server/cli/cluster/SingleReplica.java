@@ -85,6 +85,7 @@ public final class SingleReplica implements AutoCloseable {
     values.put("members", List.of(Map.of("id", "r1", "host", "127.0.0.1", "port", freePort())));
     values.put("cluster.election-timeout", "50ms");
     values.put("cluster.heartbeat", "15ms");
+    values.put("openflow.await-restore", "false");
     return SettingsReader.read(values, directory);
   }
 

@@ -22,6 +22,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.text.MatchText;
 import io.vantage.network.FactStore;
 import io.vantage.network.KnownLinks;
+import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.NetworkView;
@@ -38,6 +39,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -217,10 +219,10 @@ class BackupCommandsTest {
       meter: 3          | owner: *me       | line 27: cannot be read as YAML: aliases
       meter: 3          | meter: a: b      | line 27: cannot be read as YAML: mapping values are not allowed
       meter: 3          | owner: acl       | line 27, switches.1.flows[1].owner: acl makes its own
-      meter: 3          | idleTimeoutSeconds: 1 | line 24, switches.1.flows[1]: a rule with a timeout
       priority: 0,      | priority: 5,     | line 23, switches.1.flows[0]: has the same table, priority and match as one of app acl
       in_port=1         | in_port=2        | line 32, switches.2.flows[1]: has the same table, priority and match as an earlier one
-      2:               | 9:              | line 29, switches.9: no switch 0000000000000009
+      2:               | s:              | line 29, switches.s:
+      intents:          | routes:          | line 12, routes.web:
       """;
 
   @Test
@@ -237,6 +239,121 @@ class BackupCommandsTest {
       assertThat(printed.code).isEqualTo(ExitCode.USAGE);
       assertThat(state(api)).isEqualTo(before);
     }
+  }
+
+  @Test
+  void shouldCarryRoutesMapsAndTimedRulesToAClusterThatLacksTheSwitch() throws IOException {
+    String document =
+        """
+        routes:
+          "10.8.0.0/16": "10.0.1.1,10.0.1.2"
+        counters:
+          portal:
+            visits: 7
+        maps:
+          portal:
+            users:
+              ann: "10.0.1.7"
+        switches:
+          "0000000000000009":
+            flows:
+              - priority: 100
+                match: ip
+                actions: drop
+                hardTimeoutSeconds: 600
+                owner: cli
+        """;
+
+    assertThat(run(api, "import", file("format: 1\n" + document)).err).contains("never connected");
+
+    assertThat(succeed(api, "export")).endsWith(document);
+    assertThat(api.get("/api/v1/apps/portal/maps/users/entries").path("total").asInt()).isOne();
+    succeed(
+        api,
+        "import",
+        file(
+            "format: 1\nroutes:\nmaps: {portal: {users: {}}}\ncounters: {portal: {visits: 1}}\nswitches:"));
+    assertThat(succeed(api, "export"))
+        .as("only the route is removed")
+        .endsWith("routes: {}\n" + document.substring(document.indexOf("counters:")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRemoveTheRulesOfAPolicyThatAnImportStopsUnlessTheyWereKept(boolean kept)
+      throws IOException {
+    api.submit(new AddFlows(S1, kept ? List.of(OF_APP) : List.of()));
+    Path before = file(succeed(api, "export"));
+    succeed(api, "app", "start", "acl");
+    api.submit(new AddFlows(S2, List.of(FlowRule.on(S2).table(0).owner("acl").build())));
+
+    succeed(api, "import", before);
+
+    assertThat(state(api).flows().stream().anyMatch(rule -> rule.owner().equals("acl")))
+        .isEqualTo(kept);
+  }
+
+  private Path aged(Path backup, Duration age) throws IOException {
+    BackupFile file = BackupFile.of(Files.readAllBytes(backup));
+    return Files.write(
+        backup, new BackupFile(file.created().minus(age), file.state(), file.jars()).toBytes());
+  }
+
+  @Test
+  void shouldRestoreTemporaryBlocksForTheTimeThatTheyHaveLeft() throws IOException {
+    FlowRule.Builder rule = FlowRule.on(S1).table(0).owner("guard");
+    FlowRule idle = rule.priority(1).idleTimeoutSeconds(9).build();
+    FlowRule running = rule.priority(2).hardTimeoutSeconds(7200).build();
+    FlowRule ended = rule.priority(3).hardTimeoutSeconds(3600).build();
+    FlowRule path = rule.priority(4).hardTimeoutSeconds(0).output(1).build();
+    api.submit(new AddFlows(S1, List.of(idle, running, ended, path)));
+    Path backup = directory.resolve("backup");
+    succeed(api, "backup", backup);
+
+    assertThat(succeed(api, "restore", aged(backup, Duration.ofHours(1))))
+        .isEqualTo("nothing differs\n");
+    try (TestApi other = new TestApi()) {
+      succeed(other, "restore", backup);
+
+      assertThat(state(other).flows())
+          .extracting(FlowRule::priority)
+          .containsExactlyInAnyOrder(1, 2);
+      assertThat(state(other).flows()).allMatch(each -> each.hardTimeoutSeconds() <= 3600);
+    }
+  }
+
+  @Test
+  void shouldRestoreTokensButNeverARevokedOne() {
+    Path backup = directory.resolve("backup");
+    succeed(api, "token", "create", "grafana", "--role", "viewer");
+    succeed(api, "backup", backup);
+
+    try (TestApi other = new TestApi()) {
+      succeed(other, "restore", backup);
+      assertThat(succeed(other, "token", "list")).contains("grafana");
+
+      succeed(other, "token", "revoke", "grafana");
+      succeed(other, "restore", backup);
+      assertThat(succeed(other, "token", "list")).doesNotContain("grafana");
+    }
+  }
+
+  @Test
+  void shouldRestoreComputedRulesOnlyForSwitchesThatAreAway() throws IOException {
+    succeed(api, "app", "start", "intents");
+    Path backup = directory.resolve("backup");
+    succeed(api, "backup", backup);
+    BackupFile file = BackupFile.of(Files.readAllBytes(backup));
+    List<FlowRule> computed =
+        Stream.of(S1, S2).map(dpid -> FlowRule.on(dpid).owner("intents").build()).toList();
+    Files.write(
+        backup,
+        new BackupFile(file.created(), file.state().withFlows(computed), List.of()).toBytes());
+    api.submit(new NetworkCommand.DisconnectSwitch(S2));
+
+    assertThat(succeed(api, "restore", "--dry-run", backup))
+        .contains("flow of " + S2)
+        .doesNotContain("flow of " + S1);
   }
 
   @Test
