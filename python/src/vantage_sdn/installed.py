@@ -54,7 +54,9 @@ class InstalledApp(vantage_sdn.App):
         options["standby"] = True
         super().__init__(NAME, **options)
         self._phase = "STARTING"
-        self._timeout = self._handler_timeout = HANDLER_SECONDS + math.ceil(self._options["deadlineMs"] / 1000)
+        self._timeout = self._handler_timeout = HANDLER_SECONDS + math.ceil(
+            self._options.get("deadlineMs", 1000) / 1000
+        )
         self._next_report = 0.0
         self._last_packet: Packet | None = None
         self._unanswered_since = 0.0

@@ -11,12 +11,15 @@ import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.concurrent.Async;
 import io.vantage.network.Masters;
+import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.connection.ConnectionRelays;
 import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
+import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Health;
+import io.vantage.server.apps.PortNameMigration;
 import io.vantage.server.backup.OldTables;
 import io.vantage.server.backup.RestoreGate;
 import io.vantage.server.config.ReplicaSettings;
@@ -26,6 +29,10 @@ import io.vantage.server.rest.RestServer;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Pem;
 import io.vantage.server.security.Reloading;
+import io.vantage.server.switches.FailModeGuard;
+import io.vantage.server.switches.PortReconciler;
+import io.vantage.server.switches.Queues;
+import io.vantage.southbound.SwitchChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -65,6 +72,8 @@ public final class ReplicaServer implements AutoCloseable {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile Optional<InetSocketAddress> openflowAddress = Optional.empty();
   private volatile Optional<RestServer> rest = Optional.empty();
+  private volatile Optional<PortReconciler> ports = Optional.empty();
+  private volatile Optional<FailModeGuard> failModes = Optional.empty();
 
   /**
    * Creates the parts of the replica, but does not start them.
@@ -96,16 +105,34 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   private RestServer startRestServer() {
+    Administration admin =
+        controller.startAdministration(
+            this::acceptsSwitches, switches::versionAlarms, switches.captures);
+    keepSettingsOfSwitches(admin);
     return new RestServer(
         settings,
         identity,
-        controller.startAdministration(
-            this::acceptsSwitches, switches::versionAlarms, switches.captures),
+        admin,
         controller.backups(),
         new Subscribers(controller.events, controller.cluster(), Subscribers.Limits.DEFAULTS),
         controller.dispatcher,
         controller.delays,
         Controller.HIDDEN_KEYS);
+  }
+
+  private void keepSettingsOfSwitches(Administration admin) {
+    NetworkView view = admin.state.view();
+    ports =
+        Optional.of(
+            new PortReconciler(
+                admin.state.masters(), admin.switches::channel, admin.requests, admin.queues));
+    failModes =
+        Optional.of(
+            new FailModeGuard(
+                view,
+                dpid -> admin.switches.channel(dpid).flatMap(SwitchChannel::origin),
+                Queues.defaultSocket()));
+    PortNameMigration.start(admin.apps, view, scheduler);
   }
 
   private OpenFlowSettings openflow() {
@@ -302,6 +329,8 @@ public final class ReplicaServer implements AutoCloseable {
   @Override
   public void close() {
     scheduler.shutdownNow();
+    ports.ifPresent(PortReconciler::close);
+    failModes.ifPresent(FailModeGuard::close);
     Controller.closeAndLogFailure("remote apps", controller.remoteApps()::close);
     Controller.closeAndLogFailure("the REST API", () -> rest.ifPresent(RestServer::close));
     // Close the southbound before the OpenFlow server, so that it does not report the closed

@@ -25,6 +25,7 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.apps.StoredSettings;
 import io.vantage.server.apps.supervisor.DesiredApp;
+import io.vantage.server.switches.PortSetting;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -176,6 +177,7 @@ final class Import {
           checkArgument(
               !key.startsWith(Apps.KEY_PREFIX), "belongs to an app. Change it under apps");
           String value = requireMaxSize(textReader.apply(node));
+          PortSetting.check(key, value);
           if (key.equals(SeerSettings.STRATEGY_KEY)
               && !value.equals(current.state().configuration().get(key))) {
             seer.requireStrategy("body", value);
