@@ -81,6 +81,7 @@ class DummyNetwork(ExitStack):
 
     def __init__(self, ovs: DummySwitches, size: int) -> None:
         super().__init__()
+        self._ovs = ovs
         self.switches = range(1, size + 1)
         self.hosts = [Host(3 * (dpid - 1) + port, dpid, port) for dpid in self.switches for port in HOST_PORTS]
         self.links = [(dpid, dpid % size + 1) for dpid in self.switches if size > 2 or dpid < size]
@@ -115,9 +116,11 @@ class DummyNetwork(ExitStack):
     def send(self, host: Host, frame: bytes) -> None:
         self.appctl("netdev-dummy/receive", f"s{host.switch}-eth{host.port}", frame.hex())
 
-    def set_link(self, link: tuple[int, int], state: str) -> None:
+    def cut(self, link: tuple[int, int]) -> None:
+        """A dummy port that is down would still pass frames, so its cable goes too."""
         for dpid, port in zip(link, (NEXT_PORT, PREVIOUS_PORT), strict=True):
-            self.appctl("netdev-dummy/set-admin-state", f"s{dpid}-eth{port}", state)
+            self.appctl("netdev-dummy/set-admin-state", f"s{dpid}-eth{port}", "down")
+        self._ovs.run("ovs-vsctl", "remove", "interface", f"s{link[1]}-eth{PREVIOUS_PORT}", "options", "stream")
 
     def received(self) -> list[tuple[Host, Datagram]]:
         """Returns the datagrams that have left the ports of the hosts since the last call."""

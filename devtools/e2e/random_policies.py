@@ -6,7 +6,7 @@ import ipaddress
 import random
 from dataclasses import dataclass
 
-from dummy_network import ANALYSER_PORT, HOST_PORTS, NEXT_PORT, PREVIOUS_PORT, DummyNetwork, Host
+from dummy_network import ANALYSER_PORT, HOST_PORTS, NEXT_PORT, PREVIOUS_PORT, Datagram, DummyNetwork, Host
 
 PORTS = (53, 80)
 """The UDP ports to which the hosts send, and between which rules translate."""
@@ -27,10 +27,13 @@ class Line:
         conditions = {"src=": self.src, "dst=": self.dst, "proto=udp dport=": self.dport}
         return " ".join([self.verb, *(f"{key}{value}" for key, value in conditions.items() if value)])
 
-    def selects(self, sender: Host, receiver: Host, dport: int) -> bool:
-        return self.dport in (0, dport) and all(
-            ipaddress.ip_address(host.ip) in ipaddress.ip_network(prefix or "0.0.0.0/0")
-            for host, prefix in ((sender, self.src), (receiver, self.dst))
+    def selects(self, sender: Host, receiver: Host, packet: Datagram) -> bool:
+        # A packet in a frame to a host may be meant for a router there, so its own address counts.
+        is_routed = packet.eth_dst == receiver.mac and packet.dst.startswith("10.") and not packet.dst.endswith(".255")
+        denies_host = (self.verb, self.dst) == ("deny", receiver.ip)
+        ends = (sender.ip, self.src), (packet.dst if is_routed and not denies_host else receiver.ip, self.dst)
+        return self.dport in (0, packet.dport) and all(
+            ipaddress.ip_address(address) in ipaddress.ip_network(prefix or "0.0.0.0/0") for address, prefix in ends
         )
 
 
@@ -58,9 +61,9 @@ class Policies:
     def _ports_of(self, segment: str) -> str:
         return ",".join(f"{host.switch}/{host.port}" for host, name in self._segments.items() if name == segment)
 
-    def denies(self, sender: Host, receiver: Host, dport: int) -> bool:
+    def denies(self, sender: Host, receiver: Host, packet: Datagram) -> bool:
         """Returns whether the first packet of a connection must not reach a host, whatever its addresses are."""
-        verb = next((line.verb for line in self._lines if line.selects(sender, receiver, dport)), "allow")
+        verb = next((line.verb for line in self._lines if line.selects(sender, receiver, packet)), "allow")
         return verb == "deny" or self._segments.get(sender) != self._segments.get(receiver)
 
 

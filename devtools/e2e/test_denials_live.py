@@ -117,7 +117,7 @@ class Trial(ExitStack):
         link = self.chance.choice(self.net.links)
         self.story.append(f"link {link} fails")
         await_convergence()
-        self.net.set_link(link, "down")
+        self.net.cut(link)
         await_discovery(REPLICAS[:1], len(self.net.switches), len(self.net.links) - 1)
 
     def datagram(self, sender, receiver, dport=PORTS[0]):
@@ -135,10 +135,15 @@ class Trial(ExitStack):
         self.arrivals += self.net.received()
         return [(host, copy) for host, copy in self.arrivals if copy.serial == sent.serial and copy.is_for(host)]
 
+    def answered(self, reply):
+        """Returns the copies of a reply that the socket of the request would accept."""
+        return [copy for _, copy in self.accepted(reply) if (copy.dst, copy.dport) == (reply.dst, reply.dport)]
+
     def drain(self):
         """Waits for the packets on their way. Each command takes a round of Open vSwitch's loop, and so one hop."""
         for _ in range(2):
-            await_convergence()
+            if not self.is_traceable:
+                await_convergence()
             for _ in range(4 * len(self.net.switches)):
                 self.net.appctl("version")
         self.arrivals += self.net.received()
@@ -161,7 +166,7 @@ def test_should_keep_all_packets_from_denied_hosts(ovs, seed):
         leaks = [
             (host, copy)
             for host, copy in trial.arrivals
-            if host != (sender := trial.senders[copy.serial]) and trial.policies.denies(sender, host, copy.dport)
+            if host != (sender := trial.senders[copy.serial]) and trial.policies.denies(sender, host, copy)
         ]
         assert not leaks, trial.explain(leaks)
 
@@ -182,7 +187,7 @@ def test_should_predict_the_packets(ovs, seed):
             if (allowed and not traced["works"]) or (denied and traced["packet"]["arrives"]):
                 faults.append(("policy test and trace differ", lines, traced))
             if not traced["packet"]["arrives"]:
-                lost.append((request, traced["packet"]["reason"]))
+                lost.append((trial.accepted, request, traced["packet"]["reason"]))
                 continue
             eventually(partial(trial.accepted, request), trial.explain([request, traced]), 10)
             trial.drain()
@@ -192,10 +197,10 @@ def test_should_predict_the_packets(ovs, seed):
                 if (host, copy.dport) == (receiver, dport)
             ]
             if allowed and traced["works"]:
-                eventually(lambda sent=answers: any(map(trial.accepted, sent)), trial.explain([request, traced]), 10)
+                eventually(lambda sent=answers: any(map(trial.answered, sent)), trial.explain([request, traced]), 10)
             elif len(answers) == len(trial.accepted(request)):
-                lost += [(answer, traced["reply"]["reason"]) for answer in answers]
+                lost += [(trial.answered, answer, traced["reply"]["reason"]) for answer in answers]
         trial.drain()
 
-        faults += [(sent, reason, trial.accepted(sent)) for sent, reason in lost if trial.accepted(sent)]
+        faults += [(sent, reason, copies(sent)) for copies, sent, reason in lost if copies(sent)]
         assert not faults, trial.explain(faults)

@@ -108,7 +108,9 @@ public record Composition(Mode mode, Set<Integer> asking) {
     /** The last rule that waits may forward it. */
     WON,
     /** The switch has paused it for handlers, in the table that {@link #REQUESTER} holds. */
-    PAUSED;
+    PAUSED,
+    /** A rule in the {@link UserTables} has ended its way. */
+    ENDED;
 
     public long bit() {
       return 1L << ordinal();

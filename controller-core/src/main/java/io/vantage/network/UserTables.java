@@ -13,6 +13,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.PolicyRegister.Flag;
 import java.util.ArrayList;
@@ -39,8 +40,9 @@ import java.util.stream.Stream;
  *                          the user's tables 0 to 4
  * }</pre>
  *
- * <p>Table 4 calls the moved tables like a function, and goes on only if the packet has passed them
- * all. A plain jump back to table 5 would use up one of the 64 nested steps of Open vSwitch.
+ * <p>Table 4 calls the moved tables like a function, and table 5 stops the packet unless it has
+ * passed them all. A plain jump back to table 5 would use up one of the 64 nested steps of Open
+ * vSwitch.
  *
  * <p>The rules that connect these tables are implied, and not stored. So they cannot arrive later
  * than the policy or the rule that makes them necessary.
@@ -123,6 +125,13 @@ public record UserTables(DatapathId dpid, Mode mode) {
   /** Returns whether a table is one of those that the rules of users are moved to. */
   public static boolean isMoved(int table) {
     return table >= FIRST_MOVED && table < END;
+  }
+
+  /** Returns whether a key on a switch may be that of a moved or an implied rule. */
+  public static boolean mayBePlaced(FlowKey key) {
+    return isMoved(key.table())
+        || key.table() == END
+        || (key.table() == NEXT && key.match().equals(Match.of(Composition.Flag.ENDED.is(true))));
   }
 
   /** Returns the key under which a rule of the switch is stored. */
@@ -275,7 +284,12 @@ public record UserTables(DatapathId dpid, Mode mode) {
             link(END, 4)
                 .match(hasReturned.and(Flag.PASSED, true).field())
                 .actions(PolicyRegister.resetCall(false)),
-            link(END, 3).match(hasReturned.field()).actions(new Action.Exit()),
+            // The action exit would skip the action set. HANDLED keeps the apps from asking for the
+            // packet.
+            link(END, 3)
+                .match(hasReturned.field())
+                .actions(Composition.Flag.ENDED.set(true), Composition.Flag.HANDLED.set(true)),
+            link(NEXT, 0xffff).match(Composition.Flag.ENDED.is(true)),
             link(END, 2)
                 .match(PolicyRegister.has(Flag.CALLED, true).field())
                 .actions(Flag.PASSED.set(true)),

@@ -1,5 +1,6 @@
 package io.vantage.openflow;
 
+import com.google.common.collect.Iterables;
 import io.vantage.cluster.Leadership;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
@@ -8,6 +9,7 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.GatewayMode;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.discovery.ProbeRequests;
@@ -137,8 +139,12 @@ final class SwitchSession {
   void start(boolean isViewCurrent) {
     if (isViewCurrent && context.network().view().partitionOf(channel.dpid()).isEmpty()) {
       // A new switch sends packets immediately. They wait at this replica until the switch has a
-      // master.
-      for (FlowRule rule : baseRules) {
+      // master, unless a policy must first decide on them.
+      List<FlowRule> closing =
+          baseRules.isEmpty()
+              ? List.of()
+              : ClosedSwitch.untilPoliciesArrive(context.network().view(), channel.dpid());
+      for (FlowRule rule : Iterables.concat(closing, baseRules)) {
         channel.send(new FlowMod(FlowMod.Command.ADD, Cookies.replicated(rule), false));
       }
     }

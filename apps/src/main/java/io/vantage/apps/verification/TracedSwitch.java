@@ -24,6 +24,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.AppTables;
@@ -145,6 +146,7 @@ final class TracedSwitch implements Pipeline.Tables {
   private static boolean onlyLeadsOn(FlowRule rule) {
     return RuleTables.isPlumbing(rule)
         && (rule.table() == TableLayout.END_OF_MOVED_TABLES
+            || rule.match().equals(Match.of(Composition.Flag.ENDED.is(true)))
             || ReceiverChecks.isDelivery(rule)
             || rule.table() == Stage.RECHECK.number()
             || rule.table() == Stage.RECEIVERS.number());

@@ -142,8 +142,8 @@ public final class Pipeline {
 
   private void runActionSet() {
     finishPause();
-    hasExited = false;
-    if (!actionSet.isEmpty()) {
+    // Open vSwitch 3.1 skips the action set after an exit, although its manual says otherwise.
+    if (!actionSet.isEmpty() && !hasExited) {
       execute(ActionSet.inOrder(actionSet));
       finishPause();
     }

@@ -31,6 +31,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkView;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StateKey;
+import io.vantage.network.UserTables;
 import io.vantage.network.names.Names;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.network.topology.Topology;
@@ -136,8 +137,7 @@ public record FlowRules(
   }
 
   private static boolean isPlacedByVantage(FlowRule onSwitch) {
-    return Cookies.isReplicated(onSwitch.cookie())
-        && TableLayout.isKeptForPolicies(onSwitch.table());
+    return Cookies.isReplicated(onSwitch.cookie()) && UserTables.mayBePlaced(onSwitch.key());
   }
 
   /** Commits rules. With a timeout, it also waits until the switches have confirmed them. */
