@@ -8,17 +8,25 @@ import io.vantage.datapath.simulated.SimulatedChannel;
 import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FailureCause;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkCommand;
+import io.vantage.northbound.Step;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.flow.BaseRules;
+import io.vantage.runtime.apps.Composer;
+import io.vantage.runtime.composition.CompositionRules;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -49,6 +57,43 @@ class FlowTest {
     scenario.until(() -> scenario.state(rule.key()).equals(Optional.of(FlowState.ADDED)));
 
     assertThat(sw.flows().get(rule.key()).cookie()).isEqualTo(0x5641_0000_0000_0abcL);
+  }
+
+  @Test
+  void shouldConfirmTheDenialOfAnAppOnlyOncePacketsGetToIt() {
+    SimulatedSwitch ovs = scenario.newSwitch(2, OpenFlowVersion.OF_1_3, 4);
+    ovs.haveExtensions();
+    scenario.connectToAll(ovs);
+    scenario.until(() -> scenario.allFlowsAdded(ovs, BASE_RULES));
+    FlowRule denial =
+        FlowRule.on(ovs.id()).table(AppStage.FIRST_OWN).priority(9).owner("guard").build();
+
+    scenario.desire(ovs, denial);
+    scenario.pass(Duration.ofSeconds(12));
+
+    assertThat(ovs.flows()).containsKey(denial.key());
+    assertThat(scenario.state(denial.key())).hasValue(FlowState.PENDING_ADD);
+
+    List<Integer> tables = List.of(denial.table());
+    CompositionRules composition =
+        new CompositionRules(ovs.id(), tables, List.of(denial), List.of());
+    Map<FlowKey, FlowEntry> stored = new HashMap<>();
+    Step<List<FlowRule>> step;
+    do {
+      step = composition.next(stored);
+      step.value()
+          .forEach(rule ->
+              stored.put(
+                  rule.key(), new FlowEntry(rule, FlowState.ADDED, FailureCause.NONE, "", 1)));
+    } while (!step.waits().isEmpty());
+    scenario.desire(
+        ovs,
+        step.value().stream()
+            .map(rule -> rule.toBuilder().owner(Composer.OWNER).build())
+            .toArray(FlowRule[]::new));
+    scenario.pass(Duration.ofMillis(500));
+
+    assertThat(scenario.state(denial.key())).hasValue(FlowState.ADDED);
   }
 
   /** Hardware often installs no more than 50 rules a second. */

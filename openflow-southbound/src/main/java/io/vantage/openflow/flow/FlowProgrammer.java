@@ -12,6 +12,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkEvent;
@@ -150,8 +151,13 @@ public final class FlowProgrammer {
       wake();
     }
     switch (event) {
-      case NetworkEvent.FlowChanged flow ->
-          onEntryChanged(flow.entry().rule().key(), flow.change(), flow.entry());
+      case NetworkEvent.FlowChanged flow -> {
+        onEntryChanged(flow.entry().rule().key(), flow.change(), flow.entry());
+        if (flow.entry().state() == FlowState.ADDED
+            && Composition.connectsApps(flow.entry().rule())) {
+          context.run(outbox::release);
+        }
+      }
       case NetworkEvent.GroupChanged group ->
           onEntryChanged(
               new Resource.Key(true, group.entry().group().id()), group.change(), group.entry());

@@ -2,16 +2,22 @@ package io.vantage.openflow.flow;
 
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.Backoff;
+import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.AppStage;
 import io.vantage.model.rule.DesiredKey;
 import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowState;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
+import io.vantage.network.NetworkView;
 import io.vantage.network.UnknownSwitchException;
 import io.vantage.network.UserTables;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.openflow.session.SwitchContext;
+import io.vantage.runtime.apps.Composer;
+import io.vantage.runtime.composition.CompositionRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +43,9 @@ final class ReportOutbox {
   /** The newest uncommitted report for each key. */
   private final Map<DesiredKey, Report<DesiredKey>> waiting = new LinkedHashMap<>();
 
+  /** The confirmations of rules that drop, but that packets do not get to yet. */
+  private final Map<DesiredKey, Report<DesiredKey>> held = new LinkedHashMap<>();
+
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
   /** Whether a batch of {@link #flush} is in flight. */
@@ -61,7 +70,34 @@ final class ReportOutbox {
   void put(Report<DesiredKey> report) {
     if (report.revision() != UserTables.IMPLIED) {
       DesiredKey key = storedKey(report.key());
-      waiting.put(key, withKey(report, key));
+      boolean isEarly = report.state() == FlowState.ADDED && isDenialWithoutEffect(key);
+      (isEarly ? waiting : held).remove(key);
+      (isEarly ? held : waiting).put(key, withKey(report, key));
+    }
+  }
+
+  /**
+   * The table of an app gets packets only after the rules of the other apps have been adapted to
+   * it, which takes seconds if they are many. A denial must not count as added before that.
+   */
+  private boolean isDenialWithoutEffect(DesiredKey key) {
+    NetworkView view = context.network().view();
+    return key instanceof FlowKey rule
+        && AppStage.isOwn(rule.table())
+        && view.flow(rule)
+            .filter(entry -> entry.state() != FlowState.ADDED && entry.rule().drops())
+            .filter(entry -> !entry.rule().owner().equals(Composer.OWNER))
+            .filter(entry -> !CompositionRules.isInForce(entry.rule(), view))
+            .map(_ -> view.topology().switches().get(rule.dpid()))
+            .filter(SwitchInfo::hasAppTables)
+            .isPresent();
+  }
+
+  /** Sends the confirmations of the denials that have come into force. */
+  void release() {
+    if (!held.isEmpty()) {
+      List.copyOf(held.values()).forEach(this::put);
+      flush();
     }
   }
 
@@ -71,7 +107,7 @@ final class ReportOutbox {
 
   /** Returns whether a report for this key has not been committed yet. */
   boolean contains(DesiredKey key) {
-    return waiting.containsKey(storedKey(key));
+    return waiting.containsKey(storedKey(key)) || held.containsKey(storedKey(key));
   }
 
   /**
@@ -151,6 +187,7 @@ final class ReportOutbox {
   /** Drops the waiting reports, because the new master sends its own. */
   void clear() {
     waiting.clear();
+    held.clear();
   }
 
   private void finishBatch(List<Report<DesiredKey>> batch, boolean lingers) {
