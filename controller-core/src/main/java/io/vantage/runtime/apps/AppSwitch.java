@@ -6,7 +6,9 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.AppStage;
+import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
@@ -104,13 +106,15 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports, Optional<Turn> turn
 
   /**
    * Rules that drop packets, or send them to a handler, are stored anyway. Packets would otherwise
-   * pass whenever the switch gets a new master.
+   * pass whenever the switch gets a new master. So are the rules in the tables of the policies,
+   * because Vantage moves them behind the policies.
    */
   private CompletableFuture<Boolean> installOrStore(FlowRule rule) {
     AppRuntime app = reports.app;
     NetworkView view = app.apps.network.view();
-    if ((rule.drops() && !Composition.isTableMiss(rule))
+    if (rule.drops()
         || Composition.asks(rule)
+        || isAmongPolicies(rule, view)
         || view.flow(rule.key()).isPresent()) {
       return app.context.commits.addPlaced(List.of(rule)).thenApply(done -> true);
     }
@@ -120,6 +124,11 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports, Optional<Turn> turn
     app.apps.composer.rulesChanged(id());
     return CompletableFuture.completedFuture(
         install(rule.withCookie(Cookies.ofApp(app.name, rule.cookie()))));
+  }
+
+  private static boolean isAmongPolicies(FlowRule rule, NetworkView view) {
+    SwitchInfo sw = view.topology().switches().get(rule.dpid());
+    return rule.table() < Stage.FORWARDING.ordinal() && sw != null && sw.hasAppTables();
   }
 
   private boolean install(FlowRule rule) {
