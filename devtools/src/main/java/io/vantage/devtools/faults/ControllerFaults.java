@@ -40,6 +40,7 @@ final class ControllerFaults {
   private final RunHistory history;
   private final SwitchRing ring;
   private final BackupChecks backups;
+  private final AppRestarts restarts;
 
   /** The number of partitions that are known to exist, not counting the system partition. */
   private int partitions;
@@ -50,6 +51,7 @@ final class ControllerFaults {
     this.history = world.history;
     this.ring = ring;
     this.backups = backups;
+    this.restarts = new AppRestarts(world, ring);
     this.partitions = world.plan.partitions();
   }
 
@@ -97,6 +99,7 @@ final class ControllerFaults {
         ring.hosts.move(fault.other(), fault.one());
       }
       case MOVE_SWITCH -> moveSwitch(fault, faults, sw.id(), partition);
+      case RESTART_APP -> restarts.inject(fault, faults);
       case WRITE_FOREIGN_MAPS -> ifReady(one, fault.kind(), ControllerFaults::writeForeignMaps);
       default ->
           throw new IllegalArgumentException(fault.kind().text() + " is a fault of a replica");

@@ -109,7 +109,9 @@ record Fault(
     /** A switch moves to another partition, often while the old or the new one has trouble. */
     MOVE_SWITCH,
     /** A client tries to write nonsense into the maps of the controller and its apps. */
-    WRITE_FOREIGN_MAPS;
+    WRITE_FOREIGN_MAPS,
+    /** An installed app is stopped, a replica freezes, and the app is started again. */
+    RESTART_APP;
 
     /** Returns the kinds that can happen in a layer. */
     static List<Kind> of(Plan.Layer layer) {
@@ -119,7 +121,8 @@ record Fault(
 
     /** Returns whether a message can be handled much later because of this fault. */
     boolean delaysMessages() {
-      return Set.of(DELAY, LOW_BANDWIDTH, HANGING_DISK, FREEZE, SLOW_DISK, CPU_CONTENTION)
+      return Set.of(
+              DELAY, LOW_BANDWIDTH, HANGING_DISK, FREEZE, SLOW_DISK, CPU_CONTENTION, RESTART_APP)
           .contains(this);
     }
 

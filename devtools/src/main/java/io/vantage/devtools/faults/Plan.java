@@ -105,7 +105,10 @@ record Plan(
     return Duration.ofMillis(
         faults.stream()
             .filter(fault -> fault.kind().delaysMessages())
-            .mapToLong(Fault::millis)
+            .mapToLong(fault ->
+                fault.kind() == Fault.Kind.RESTART_APP
+                    ? AppRestarts.MAX_PAUSE_MILLIS
+                    : fault.millis())
             .sum());
   }
 }

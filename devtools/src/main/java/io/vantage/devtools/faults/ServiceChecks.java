@@ -12,9 +12,11 @@ import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.StateKey;
+import io.vantage.network.UserTables;
 import io.vantage.server.admin.Health;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel.Role;
@@ -115,15 +117,16 @@ final class ServiceChecks {
   private static List<String> differences(FaultySwitch sw, NetworkView view) {
     DatapathId id = sw.id();
     Set<Object> resources = new HashSet<>();
-    view.groups(id).forEach(entry -> resources.add(entry.group()));
+    Egress egress = Egress.of(view, id);
+    view.groups(id).forEach(entry -> resources.add(egress.apply(entry.group())));
     view.meters(id).forEach(entry -> resources.add(entry.meter()));
     List<FlowRule> rules = new ArrayList<>();
     List<DesiredEntry> unconfirmed = new ArrayList<>(entries(id, view));
-    for (FlowEntry entry : view.flows(id)) {
+    for (FlowEntry entry : UserTables.of(view, id).all(view)) {
       if (!lacksGroup(entry.rule(), view)) {
-        rules.add(Cookies.replicated(entry.rule()).withoutOwner());
+        rules.add(Cookies.replicated(egress.apply(entry.rule())).withoutOwner());
       } else if (entry.state() == FlowState.FAILED) {
-        unconfirmed.remove(entry);
+        view.flow(UserTables.storedKey(entry.rule().key())).ifPresent(unconfirmed::remove);
       }
     }
     unconfirmed.removeIf(entry -> entry.state() == FlowState.ADDED);
