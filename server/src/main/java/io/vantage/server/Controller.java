@@ -43,6 +43,7 @@ import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.JsonSettings;
+import io.vantage.server.apps.ListedApps;
 import io.vantage.server.backup.Backups;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.events.RecentEvents;
@@ -191,7 +192,7 @@ public final class Controller implements AutoCloseable {
             externalNetwork,
             dispatcher.apps(),
             BuiltInApps.running(settings.apps()),
-            settings.dataDirectory().resolve("apps"),
+            ListedApps.directoryIn(settings.dataDirectory()),
             settings.logging().directory().map(logs -> logs.resolve(settings.replica() + ".log")));
     this.backups =
         new Backups(

@@ -100,6 +100,8 @@ public final class Apps implements AutoCloseable {
   /** Returns whether the app with a given name is enabled in the cluster's configuration. */
   volatile Predicate<String> isEnabled = app -> true;
 
+  private volatile Optional<Predicate<String>> getsPackets = Optional.empty();
+
   /** The threads on which an app's code runs. */
   public enum Isolation {
     /** The event loops of switches and the threads of partitions. This is for trusted code. */
@@ -367,6 +369,22 @@ public final class Apps implements AutoCloseable {
     isEnabled = check;
   }
 
+  /** Withholds packets from the apps that fail a test, until {@link #offerPacketsToAll}. */
+  public void offerPacketsOnlyTo(Predicate<String> test) {
+    getsPackets = Optional.of(test);
+  }
+
+  public void offerPacketsToAll() {
+    getsPackets = Optional.empty();
+  }
+
+  private List<AppRuntime> receivers() {
+    Optional<Predicate<String>> test = getsPackets;
+    return test.isEmpty()
+        ? running
+        : running.stream().filter(app -> test.get().test(app.name)).toList();
+  }
+
   void notifySuspended(String name, String reason) {
     LOG.warn("app {} is suspended on this replica: {}", name, reason);
     suspensionListener.accept(name, reason);
@@ -420,12 +438,12 @@ public final class Apps implements AutoCloseable {
 
   /** Offers a packet to one app after the other. Must be called on the switch's event loop. */
   public void offer(PacketIn packet, SwitchHandle from) {
-    new PacketOffer(this, packet, from).offerTo(running);
+    new PacketOffer(this, packet, from).offerTo(receivers());
   }
 
   /** Returns the apps that now come after the given one. */
   List<AppRuntime> after(AppRuntime app) {
-    List<AppRuntime> all = running;
+    List<AppRuntime> all = receivers();
     int first = 0;
     while (first < all.size() && ORDER.compare(all.get(first), app) <= 0) {
       first++;

@@ -112,7 +112,7 @@ public final class AppControl implements AutoCloseable {
             cluster.local(),
             network,
             apps,
-            configured,
+            new ListedApps(network, configured, directory),
             jars,
             new AppLauncher(apps, jars, directory.resolve("files")),
             log);
@@ -179,7 +179,7 @@ public final class AppControl implements AutoCloseable {
   private NetworkCommand runStateCommand(String name, boolean run, String reason) {
     DesiredApp app =
         reconciler
-            .desired(name)
+            .requested(name)
             .orElseThrow(() -> new CommandRejectedException("there is no app " + name));
     if (run && BuiltInApps.names().contains(name) && GatewayMode.isOn(network.view())) {
       throw new CommandRejectedException(GatewayMode.EXPLANATION);
@@ -215,7 +215,14 @@ public final class AppControl implements AutoCloseable {
 
   /** Returns whether the configuration file starts an app. */
   public boolean runsByDefault(String name) {
-    return reconciler.configured.contains(name);
+    return reconciler.listed.names.contains(name);
+  }
+
+  /** Returns a configuration in which the listed apps run, unless it says otherwise. */
+  public Map<String, String> withListedApps(Map<String, String> configuration) {
+    Map<String, String> all = new TreeMap<>(configuration);
+    all.putAll(reconciler.listed.missingIn(configuration));
+    return all;
   }
 
   /** Returns all apps by name. */
@@ -253,7 +260,9 @@ public final class AppControl implements AutoCloseable {
             .statusOf(name)
             .filter(status -> status.state() == State.FAILED)
             .map(status -> " On " + cluster.local() + ", it has failed: " + status.reason());
-    if (!app.reason().isEmpty()) {
+    if (app.reason().equals(GatewayMode.EXPLANATION)) {
+      return Optional.of("app %s does not run, because %s".formatted(name, app.reason()));
+    } else if (!app.reason().isEmpty()) {
       return Optional.of(
           "app %s was stopped, until you run 'vantage app start %1$s'. The reason is from %s"
               .formatted(name, app.reason()));

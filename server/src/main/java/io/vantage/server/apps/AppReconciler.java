@@ -3,12 +3,14 @@ package io.vantage.server.apps;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
+import io.vantage.apps.fragments.Fragments;
 import io.vantage.apps.intent.StoredIntent;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
 import io.vantage.network.FactStore;
 import io.vantage.network.Fence;
 import io.vantage.network.Fences;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
@@ -60,7 +62,7 @@ final class AppReconciler implements AutoCloseable {
   private final Network network;
   private final NetworkView view;
   private final Apps apps;
-  final Set<String> configured;
+  final ListedApps listed;
   final Fences fences;
   private final Jars jars;
   final AppLauncher launcher;
@@ -77,6 +79,9 @@ final class AppReconciler implements AutoCloseable {
 
   /** For each stopped app that forwards, how many checks in a row have found none of its rules. */
   private final Multiset<String> cleanChecks = HashMultiset.create();
+
+  /** Completes when the listed apps are stored, and the supervisors follow the cluster. */
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
 
   /** Whether this replica had the jars of all installed apps at the last check. */
   volatile boolean hasAllJars;
@@ -154,14 +159,14 @@ final class AppReconciler implements AutoCloseable {
   /**
    * Creates a reconciler, which does nothing until {@link #start} is called.
    *
-   * @param configured the built-in apps that run unless they have been stopped in the cluster
+   * @param listed the built-in apps that run unless they have been stopped in the cluster
    * @param log this replica's log file, or empty for standard error
    */
   AppReconciler(
       ReplicaId replica,
       Network network,
       Apps apps,
-      Set<String> configured,
+      ListedApps listed,
       Jars jars,
       AppLauncher launcher,
       Optional<Path> log) {
@@ -171,7 +176,7 @@ final class AppReconciler implements AutoCloseable {
     this.view = network.view();
     this.fences = new Fences(network);
     this.apps = apps;
-    this.configured = configured;
+    this.listed = listed;
     this.jars = jars;
     this.log = log;
   }
@@ -184,14 +189,32 @@ final class AppReconciler implements AutoCloseable {
    */
   void start(CompletableFuture<?> caughtUp) {
     // A configured app that failed to start is left out here, so its supervisor starts it.
-    for (String name : Sets.intersection(configured, apps.statistics().keySet())) {
+    for (String name : Sets.intersection(listed.names, apps.statistics().keySet())) {
       launcher.alreadyRunning.add(name);
       supervise(name).supervisor.check(DesiredApp.builtIn(true), 0);
     }
     launcher.appsWithFiles().forEach(this::supervise); // They may have been removed meanwhile.
     apps.setEnabledCheck(this::isEnabled);
     jars.start();
-    var _ = caughtUp.thenRun(this::subscribe);
+    // Until its supervisor has seen the desired state, a listed app may be one that is stopped.
+    apps.offerPacketsOnlyTo(
+        name -> !listed.names.contains(name) || (caughtUp.isDone() && isEnabled(name)));
+    var _ = caughtUp.thenRun(() -> schedule(0, this::storeListedApps));
+    var _ = started.thenRun(this::subscribe);
+  }
+
+  private void storeListedApps() {
+    var _ =
+        listed
+            .store()
+            .whenComplete((done, error) -> {
+              started.complete(null);
+              if (error == null) {
+                schedule(0, listed::remember);
+              } else {
+                schedule(CHECK_SECONDS, this::storeListedApps);
+              }
+            });
   }
 
   private Supervised supervise(String name) {
@@ -205,7 +228,8 @@ final class AppReconciler implements AutoCloseable {
   private void subscribe() {
     view.subscribe((partition, index, event) -> {
       if (event instanceof NetworkEvent.ConfigurationChanged changed
-              && DesiredApp.appOf(changed.key()).isPresent()
+              && (DesiredApp.appOf(changed.key()).isPresent()
+                  || changed.key().equals(GatewayMode.KEY))
           || event instanceof NetworkEvent.PartitionRestored) {
         schedule(0, () -> reconcile(0));
       }
@@ -225,15 +249,29 @@ final class AppReconciler implements AutoCloseable {
     return desired(name).filter(DesiredApp::isPython).isPresent();
   }
 
-  /** Returns the desired state of a built-in or installed app. */
+  /**
+   * Returns the desired state of a built-in or installed app. A built-in app is stopped while an
+   * external controller owns the switches, because it would have no effect.
+   */
   Optional<DesiredApp> desired(String name) {
+    return requested(name)
+        .map(app ->
+            app.run() && app.isBuiltIn() && !name.equals(Fragments.NAME) && GatewayMode.isOn(view)
+                ? app.heldBack(GatewayMode.EXPLANATION)
+                : app);
+  }
+
+  /** Returns the state that users have asked for. */
+  Optional<DesiredApp> requested(String name) {
     boolean isBuiltIn = BuiltInApps.names().contains(name);
-    return Optional.ofNullable(view.configuration().get(DesiredApp.key(name)))
+    Map<String, String> configuration = view.configuration();
+    return Optional.ofNullable(configuration.get(DesiredApp.key(name)))
         .flatMap(DesiredApp::parse)
         // The stored state may name a built-in app of an earlier release.
         .filter(app -> isBuiltIn || !app.isBuiltIn())
         .or(() ->
-            Optional.of(DesiredApp.builtIn(configured.contains(name))).filter(any -> isBuiltIn));
+            Optional.of(DesiredApp.builtIn(listed.runsByDefault(name, configuration)))
+                .filter(any -> isBuiltIn));
   }
 
   /** Returns the desired state of all built-in and installed apps. */
@@ -339,6 +377,9 @@ final class AppReconciler implements AutoCloseable {
         cleanChecks.setCount(app.name, 0);
       }
     }
+    if (listed.names.stream().allMatch(name -> hasFollowed(name, desired.get(name)))) {
+      apps.offerPacketsToAll();
+    }
     Sets.union(desired.keySet(), supervised.keySet())
         .immutableCopy()
         .forEach(name -> supervise(name).requestCheck(seconds));
@@ -356,6 +397,10 @@ final class AppReconciler implements AutoCloseable {
     unavailable.retainAll(missing);
     hasAllJars =
         desired.values().stream().noneMatch(app -> missing.contains(app.release().sha256()));
+  }
+
+  private boolean hasFollowed(String name, DesiredApp desired) {
+    return desired.run() || !apps.runs(name);
   }
 
   private static Set<String> neededJars(Stream<DesiredApp> desired, Stream<Supervised> running) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import io.vantage.Timeouts;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -15,6 +16,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.Fence;
 import io.vantage.network.Fences;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.SetConfiguration;
@@ -110,7 +112,7 @@ class AppControlTest {
         new Interrupted(network, somebodyElse, caughtUp),
         dispatcher.apps(),
         configured,
-        directory,
+        ListedApps.directoryIn(directory),
         Optional.empty());
   }
 
@@ -273,6 +275,57 @@ class AppControlTest {
       apps.start(caughtUp);
 
       await().until(() -> dispatcher.apps().statistics().containsKey("acl"));
+    }
+  }
+
+  /** Starts a replica with a list of apps, and returns the apps that should run afterwards. */
+  private Set<String> startWith(String... listed) {
+    try (AppControl apps = control(Set.of(listed))) {
+      apps.start(caughtUp);
+      await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              ListedApps.last(directory).map(Set::copyOf).equals(Optional.of(Set.of(listed))));
+      return Set.copyOf(Maps.filterValues(apps.list(), DesiredApp::run).keySet());
+    }
+  }
+
+  @Test
+  void shouldKeepAListedFirewallThatALaterListLacks() {
+    assertThat(startWith("forwarding", "acl")).containsOnly("forwarding", "acl");
+
+    assertThat(startWith("forwarding", "intents")).containsOnly("forwarding", "intents", "acl");
+  }
+
+  @Test
+  void shouldLetAChangedListChooseAnotherWayToForward() {
+    startWith("forwarding", "intents", "router");
+
+    assertThat(startWith("reactive")).containsOnly("reactive");
+    assertThat(startWith("forwarding")).containsOnly("forwarding");
+    assertThat(startWith()).isEmpty();
+  }
+
+  @Test
+  void shouldNotLetAListOverrideARequest() {
+    try (AppControl apps = control(Set.of())) {
+      apps.setRunning("reactive", true).join();
+      apps.setRunning("acl", false).join();
+    }
+
+    assertThat(startWith("forwarding", "acl")).containsOnly("reactive");
+  }
+
+  @Test
+  void shouldShowAListedAppAsStoppedWhileAnExternalControllerOwnsTheSwitches() {
+    network.submit(new SetConfiguration(GatewayMode.KEY, "1.3")).join();
+
+    assertThat(startWith("acl")).isEmpty();
+
+    try (AppControl apps = control(Set.of())) {
+      assertThat(apps.outages()).singleElement().asString().contains("acl", "gateway --release");
+      network.submit(new NetworkCommand.RemoveConfiguration(GatewayMode.KEY)).join();
+      assertThat(apps.list().get("acl").run()).isTrue();
     }
   }
 

@@ -82,6 +82,11 @@ public record DesiredApp(
     return new DesiredApp(shouldRun, nextAttempt(), stopReason, release, isOnTrial, earlier, "");
   }
 
+  /** Returns the state of an app that should run, but cannot. It is never stored. */
+  public DesiredApp heldBack(String why) {
+    return new DesiredApp(false, attempt, why, release, isOnTrial, earlier, refusal);
+  }
+
   /** Returns the state after a request to run a release. */
   public DesiredApp withRelease(Release next) {
     if (next.equals(release)) {

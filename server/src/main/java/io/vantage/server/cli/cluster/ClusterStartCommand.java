@@ -1,5 +1,7 @@
 package io.vantage.server.cli.cluster;
 
+import io.vantage.network.GatewayMode;
+import io.vantage.server.api.cluster.ConfigurationApi;
 import io.vantage.server.api.cluster.HealthApi.HealthResponse;
 import io.vantage.server.cli.backup.RestoreCommand;
 import io.vantage.server.cli.base.CliException;
@@ -7,6 +9,7 @@ import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.client.ApiClient;
+import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.LocalReplica;
@@ -17,6 +20,7 @@ import java.io.PrintWriter;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +60,7 @@ final class ClusterStartCommand extends LocalCommand {
       split = ",",
       paramLabel = "APP",
       description =
-          "Comma-separated list of apps to run, or '' for none (default: forwarding,intents).")
+          "Comma-separated list of apps to run, or '' for none (default: those of the last start, or forwarding,intents).")
   private List<String> apps = LocalCluster.DEFAULT_APPS;
 
   @Option(
@@ -128,7 +132,25 @@ final class ClusterStartCommand extends LocalCommand {
     cluster.running().stream()
         .findFirst()
         .ifPresent(first -> out().println("web UI: " + ApiClient.webUiOf(first.url())));
+    if (listsApps() && !plan.apps().isEmpty()) {
+      cluster.running().stream().findFirst().ifPresent(first -> requireOwnSwitches(first, plan));
+    }
     return ExitCode.OK;
+  }
+
+  private boolean listsApps() {
+    return spec.commandLine().getParseResult().hasMatchedOption("apps");
+  }
+
+  /** The cluster keeps running, because the remedy needs it. */
+  private void requireOwnSwitches(LocalReplica replica, LocalClusterPlan plan) {
+    ApiClient client = new ApiClient(List.of(replica.url()), Duration.ofSeconds(timeoutSeconds));
+    if (client.of(ConfigurationApi.class).listConfiguration().stream()
+        .anyMatch(entry -> entry.key().equals(GatewayMode.KEY))) {
+      throw CliException.failed(
+          "the cluster runs without %s, because %s",
+          String.join(", ", plan.apps()), GatewayMode.EXPLANATION);
+    }
   }
 
   /** Ends the replicas of a start that has failed, and brings back the data that it replaced. */
@@ -240,7 +262,23 @@ final class ClusterStartCommand extends LocalCommand {
               "continuing with the data of the last start in %s. --clean starts empty%n",
               cluster.directory());
     }
-    return cluster.setUp(plan);
+    return cluster.setUp(listsApps() ? plan : withLastApps(plan, cluster));
+  }
+
+  /** Existing data goes on with the apps of its last start. */
+  private static LocalClusterPlan withLastApps(LocalClusterPlan plan, LocalCluster cluster)
+      throws IOException {
+    return cluster.sizeText().isPresent()
+            && !cluster.replicas().isEmpty()
+            && SettingsReader.values(cluster.replicas().getFirst().configFile()).get("apps")
+                instanceof List<?> last
+        ? new LocalClusterPlan(
+            plan.replicas(),
+            plan.partitions(),
+            last.stream().map(String::valueOf).toList(),
+            plan.overWan(),
+            plan.more())
+        : plan;
   }
 
   /** Waits until all replicas are ready, and prints a line for each one as it becomes ready. */

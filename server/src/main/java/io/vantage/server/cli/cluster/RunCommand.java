@@ -2,6 +2,7 @@ package io.vantage.server.cli.cluster;
 
 import io.vantage.server.ReplicaServer;
 import io.vantage.server.Restart;
+import io.vantage.server.apps.ListedApps;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
@@ -103,7 +104,8 @@ public final class RunCommand extends LocalCommand {
     // Each OpenFlow port has its own directories, so that several controllers can run at once.
     RunDirectories directories =
         RunDirectories.of(LocalCluster.defaultDirectory().resolveSibling("run"), port());
-    ReplicaSettings settings = settings(keep ? directories.kept() : directories.last());
+    ReplicaSettings settings =
+        settings(keep ? directories.kept() : directories.last(), listedApps(directories));
     LoggingSetup.apply(settings.replica(), settings.logging(), true);
     RunningReplica.requireNoTakeover(settings);
     if (Restart.ofThisProcess().count() == 0) {
@@ -131,7 +133,15 @@ public final class RunCommand extends LocalCommand {
     }
   }
 
-  private ReplicaSettings settings(Path directory) {
+  /** Kept state goes on with the apps of its last run, unless the option names others. */
+  private List<String> listedApps(RunDirectories directories) {
+    Path state = Files.exists(directories.kept()) ? directories.kept() : directories.last();
+    return keep && !clean && !spec.commandLine().getParseResult().hasMatchedOption("apps")
+        ? ListedApps.last(state.resolve("data")).orElse(apps)
+        : LocalClusterPlan.names(apps);
+  }
+
+  private ReplicaSettings settings(Path directory, List<String> listed) {
     Map<String, Object> values =
         Map.of(
             "openflow.bind",
@@ -145,7 +155,7 @@ public final class RunCommand extends LocalCommand {
             "http.port",
             http,
             "apps",
-            LocalClusterPlan.names(apps),
+            listed,
             "seer.period",
             // With one replica, SEER cannot move leaders. It measures only for the web UI.
             "400ms",
