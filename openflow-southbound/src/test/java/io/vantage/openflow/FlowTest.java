@@ -76,7 +76,7 @@ class FlowTest {
 
     List<Integer> tables = List.of(denial.table());
     CompositionRules composition =
-        new CompositionRules(ovs.id(), tables, List.of(denial), List.of());
+        new CompositionRules(ovs.id(), tables, List.of(denial), List.of(), List.of());
     Map<FlowKey, FlowEntry> stored = new HashMap<>();
     Step<List<FlowRule>> step;
     do {

@@ -32,7 +32,7 @@ final class AppRestarts {
   static final long MAX_PAUSE_MILLIS = 6_000;
 
   /** The longest time between the stop and the pause. */
-  private static final int MAX_LEAD_MILLIS = 10;
+  private static final int MAX_LEAD_MILLIS = 2;
 
   /** The time that a replica gets after its pause to do harm, before the next restart may begin. */
   private static final long WATCH_MILLIS = 1_500;
