@@ -109,8 +109,8 @@ class Handlers(abc.ABC):
         """Calls a function with a `PacketCopy` of each packet that meets a match, as in `@app.watch_packets("icmp")`.
 
         The packet itself goes on at once, so the function can neither delay nor change it, even if it fails or the app
-        crashes. The copy is made once, where the packet enters the network, unless a policy has dropped the packet.
-        Without a match, the function gets all packets.
+        crashes. The copy is made once, where the packet enters the network. It is not made if a policy or the rule of
+        an operator has dropped the packet. Without a match, the function gets all packets.
 
         Watchers get one copy at a time, even `async def` ones. If they are too slow, copies are lost, with a warning.
         """

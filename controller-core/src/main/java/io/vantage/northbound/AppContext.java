@@ -94,8 +94,8 @@ public interface AppContext {
   /**
    * Registers a watcher, which gets a copy of each packet that meets a match. The packet itself
    * goes on at once, so the watcher can neither delay nor change it. The copy is made once, where
-   * the packet enters the network, unless a policy has dropped the packet. Copies are lost if the
-   * watcher is too slow. For example:
+   * the packet enters the network, unless a policy or the rule of an operator has dropped the
+   * packet. Copies are lost if the watcher is too slow. For example:
    *
    * <pre>{@code
    * context.watchPackets(Match.of(MatchField.IPV4, MatchField.ICMP), copy -> pings.increment());
