@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An app asks for packets for which the app "forwarding" has rules. */
-class ComposerTest {
+class PacketRequestsTest {
   private final List<ConnectPoint> seenAt = new ArrayList<>();
   private boolean claims;
   private final App watcher =

@@ -54,7 +54,14 @@ final class SampleCommands {
 
   static List<NetworkCommand> all() {
     return Stream.of(
-            settled(), moves(), states(), conditional(), declared(), decisions(), migrations())
+            settled(),
+            moves(),
+            states(),
+            conditional(),
+            declared(),
+            decisions(),
+            migrations(),
+            pauses())
         .flatMap(List::stream)
         .toList();
   }
@@ -113,6 +120,12 @@ final class SampleCommands {
         new NetworkCommand.LogBarrier().fencedBy(fences),
         new NetworkCommand.DisconnectSwitch(SWITCH).fencedBy(fences),
         new NetworkCommand.PartitionBarrier(PartitionId.data(1)).fencedBy(fences));
+  }
+
+  private static List<NetworkCommand> pauses() {
+    return List.of(
+        new NetworkCommand.AddFlows(
+            SWITCH, List.of(FlowRule.on(SWITCH).actions(new Action.Pause()).build())));
   }
 
   private static List<NetworkCommand> conditional() {
