@@ -163,6 +163,11 @@ public record Egress(
     return action instanceof Action.Output output ? Optional.of(output.port()) : Optional.empty();
   }
 
+  /** Returns the port if the actions of a packet-out are a single output, replaced or not. */
+  public static Optional<Integer> onlyPortOf(List<Action> actions) {
+    return actions.size() == 1 ? portOf(actions.getFirst()) : ReceiverChecks.onlyPortOf(actions);
+  }
+
   private static int portOfGroup(int group) {
     int port = group - TableLayout.EGRESS_GROUPS;
     return port == (PortNumbers.LOCAL & 0xffff) ? PortNumbers.LOCAL : port;

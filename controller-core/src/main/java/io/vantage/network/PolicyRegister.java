@@ -67,10 +67,12 @@ public final class PolicyRegister {
 
   /** Returns the port of a match that has the condition {@link #leavesBy}. */
   static Optional<Integer> portOf(Match match) {
-    return match
-        .get(REGISTER)
-        .map(field -> field.number() & PORT_MASK)
-        .map(low -> low >= (PortNumbers.MAX & PORT_MASK) ? low | ~PORT_MASK : low);
+    return match.get(REGISTER).map(field -> widen(field.number() & PORT_MASK));
+  }
+
+  /** Returns the port whose number has these low bits. */
+  static int widen(int low) {
+    return low >= (PortNumbers.MAX & PORT_MASK) ? low | ~PORT_MASK : low;
   }
 
   /** Notes the port by which a packet is to leave, and clears the flags of an earlier output. */

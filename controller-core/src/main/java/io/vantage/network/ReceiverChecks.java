@@ -17,6 +17,7 @@ import io.vantage.network.PolicyRegister.Flag;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -170,6 +171,14 @@ public record ReceiverChecks(Set<Integer> edges, Set<Integer> links, List<Intege
   public static boolean setsPort(Action action) {
     return action instanceof Action.Load load
         && load.equals(PolicyRegister.setPort((int) load.value()));
+  }
+
+  static Optional<Integer> onlyPortOf(List<Action> actions) {
+    List<Action> output =
+        actions.stream().filter(action -> !action.equals(MARK_UNCHECKED)).toList();
+    return output.size() == 2 && setsPort(output.getFirst()) && output.getLast().equals(CHECK)
+        ? Optional.of(PolicyRegister.widen((int) ((Action.Load) output.getFirst()).value()))
+        : Optional.empty();
   }
 
   static boolean isFlood(Action action) {

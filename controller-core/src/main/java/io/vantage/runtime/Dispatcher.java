@@ -344,13 +344,14 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
           channel,
           new PacketIn(
               channel.dpid(), inPort, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame));
-    } else if (actions.size() == 1 && actions.get(0) instanceof Action.Output output) {
-      int port = output.port() == PortNumbers.IN_PORT ? inPort : output.port();
-      if (PortNumbers.mayHaveHost(port)) {
-        router.route(
-            new ForwardedPacket.Departure(new ConnectPoint(channel.dpid(), port), frame),
-            OtherLeaderAction.FORWARD);
-      }
+    } else {
+      Egress.onlyPortOf(actions)
+          .map(port -> port == PortNumbers.IN_PORT ? inPort : port)
+          .filter(PortNumbers::mayHaveHost)
+          .ifPresent(port ->
+              router.route(
+                  new ForwardedPacket.Departure(new ConnectPoint(channel.dpid(), port), frame),
+                  OtherLeaderAction.FORWARD));
     }
   }
 

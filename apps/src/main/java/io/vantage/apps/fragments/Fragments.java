@@ -81,7 +81,7 @@ public final class Fragments implements InternalApp {
   }
 
   private static boolean needsFragmentRule(FlowEntry entry) {
-    return FragmentRules.needsFragmentRule(entry.rule().match()) && isCovered(entry.rule());
+    return FragmentRules.needsFragmentRule(entry.rule()) && isCovered(entry.rule());
   }
 
   /**

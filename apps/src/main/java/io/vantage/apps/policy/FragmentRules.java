@@ -74,14 +74,17 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
   private static final Set<Field> ICMP_FIELDS =
       Set.of(Field.ICMPV4_TYPE, Field.ICMPV4_CODE, Field.ICMPV6_TYPE, Field.ICMPV6_CODE);
 
-  /**
-   * A user's rule that matches one of these fields gets no fragment rule. It says itself what to do
-   * with fragments, or needs more than the label has, or uses the label's field.
-   */
+  private static final Set<Field> FIELDS_WITHOUT_LABEL =
+      Set.of(Field.SCTP_SRC, Field.SCTP_DST, Field.TCP_FLAGS);
+
+  /** A rule with one of these says itself what to do with fragments, or uses the label's field. */
+  private static final Set<Field> OWN_CHOICE_FIELDS = Set.of(Field.METADATA, Field.IP_FRAG);
+
+  /** A user's rule that matches one of these fields gets a fragment rule only if it drops. */
   private static final Set<Field> UNSUPPORTED_FIELDS =
-      Sets.union(
-          ICMP_FIELDS,
-          Set.of(Field.METADATA, Field.IP_FRAG, Field.TCP_FLAGS, Field.SCTP_SRC, Field.SCTP_DST));
+      Stream.of(ICMP_FIELDS, OWN_CHOICE_FIELDS, FIELDS_WITHOUT_LABEL)
+          .flatMap(Set::stream)
+          .collect(Collectors.toSet());
 
   /** The fields whose place the label takes. */
   private static final Set<Field> LABEL_FIELDS =
@@ -98,9 +101,43 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
         && !hasAnyField(match, UNSUPPORTED_FIELDS);
   }
 
-  private static boolean needsFragmentRule(FlowRule rule) {
+  /**
+   * Returns whether a rule could miss fragments, so that {@link #forRules} adds something for it.
+   */
+  public static boolean needsFragmentRule(FlowRule rule) {
+    return isLabelled(rule) || dropsByOtherFields(rule);
+  }
+
+  private static boolean isLabelled(FlowRule rule) {
     return needsFragmentRule(rule.match())
-        || (RuleList.isPolicyRule(rule) && hasAnyField(rule.match(), ICMP_FIELDS));
+        || (hasAnyField(rule.match(), ICMP_FIELDS)
+            && (RuleList.isPolicyRule(rule) || isPlainDrop(rule)));
+  }
+
+  private static boolean isPlainDrop(FlowRule rule) {
+    return rule.drops() && !hasAnyField(rule.match(), OWN_CHOICE_FIELDS);
+  }
+
+  private static boolean dropsByOtherFields(FlowRule rule) {
+    return hasAnyField(rule.match(), FIELDS_WITHOUT_LABEL) && isPlainDrop(rule);
+  }
+
+  /**
+   * Drops the first fragment, whatever its ports and flags are. The receiver cannot use the others
+   * then.
+   */
+  private static FlowRule dropFirstFragments(FlowRule denial) {
+    List<MatchField> fields = new ArrayList<>(denial.match().fields());
+    fields.removeIf(each ->
+        TRANSPORT_PORT_FIELDS.contains(each.field())
+            || FIELDS_WITHOUT_LABEL.contains(each.field()));
+    return denial.toBuilder()
+        .match(new Match(fields).and(Field.IP_FRAG.parse("first")))
+        .purpose(Purpose.internal("fragments that a rule of " + denial.owner() + " might drop"))
+        .idleTimeoutSeconds(0)
+        .hardTimeoutSeconds(0)
+        .cookie(0)
+        .build();
   }
 
   private static boolean hasAnyField(Match match, Set<Field> fields) {
@@ -128,11 +165,13 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
             .ifPresent(rules::add);
       } else if (stage.compareTo(Stage.RECHECK) >= 0) {
         // On its way out, a fragment cannot visit the controller any more.
-        rules.addAll(needsFragmentRule(rule) ? rulesForLabelledFragments(rule) : List.of());
+        rules.addAll(isLabelled(rule) ? rulesForLabelledFragments(rule) : List.of());
         dropFragments(rule, List.of(FragmentLabel.NONE))
             .filter(drop -> dropped.add(drop.match()))
             .ifPresent(rules::add);
-      } else if (needsFragmentRule(rule)) {
+      } else if (dropsByOtherFields(rule)) {
+        rules.add(dropFirstFragments(rule));
+      } else if (isLabelled(rule)) {
         rules.addAll(rulesForLabelledFragments(rule));
         fragmentMatchesFor(rule.match())
             .forEach(each -> rules.add(toController(rule.match(), each)));
@@ -196,7 +235,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
    * is needed.
    */
   private Optional<FlowRule> dropFragments(FlowRule denial, List<MatchField> further) {
-    return denial.drops() && needsFragmentRule(denial)
+    return denial.drops() && isLabelled(denial)
         ? Optional.of(
             fragmentRule(
                 denial,

@@ -21,6 +21,7 @@ import io.vantage.model.rule.MatchField;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -135,6 +136,28 @@ class DenialsTest {
     sendUdp(other.mac(), "10.0.0.3", 8, 8);
 
     assertThat(denied.count("udp")).isEqualTo(denied.count("udp,udp_dst=8")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "tcp,tcp_dst=2048,tcp_flags=+syn | 6 | 0",
+        "tcp,ip_dst=10.0.0.3,tcp_flags=+syn | 6 | 1",
+        "sctp,sctp_dst=2048 | 132 | 0",
+        "icmp,icmp_type=8 | 1 | 0",
+        "icmp,icmp_type=5 | 1 | 1"
+      })
+  void shouldApplyADropRuleOfAUserToTheFirstFragment(String match, int protocol, int arrivals) {
+    build(new Forwarding());
+    addRule(1, match + ",actions=drop");
+    ByteBuffer packet = Frames.ipv4(protocol, sender.address(), denied.address(), 2000);
+    packet.putShort((short) 2048).putShort((short) 2048).putLong(0).putShort((short) 0x5002);
+
+    send(
+        sender, Frames.ethernet(denied.mac(), sender.mac(), 0, EthernetFrame.IPV4, packet.array()));
+
+    assertThat(denied.count("ip,ip_frag=first")).isEqualTo(arrivals);
   }
 
   @Test
