@@ -8,6 +8,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.network.Composition;
 import io.vantage.network.NetworkView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,7 +52,9 @@ record RulesOfOthers(List<FlowRule> rules) implements Predicate<Match> {
     if (rule.match().get(Field.METADATA).filter(RulesOfOthers::isFragmentLabel).isPresent()) {
       return false;
     } else if (rule.table() <= Stage.FORWARDING.ordinal()) {
-      return !rule.isTableMiss() && !IGNORED_OWNERS.contains(rule.owner());
+      return !rule.isTableMiss()
+          && !Composition.connectsApps(rule)
+          && !IGNORED_OWNERS.contains(rule.owner());
     }
     return AppStage.isOwn(rule.table())
         && !AppStage.yields(rule.table())

@@ -168,7 +168,7 @@ public record CompositionRules(
    * example with {@code ct(table=5)}, still counts as seen by the app. This rule clears that.
    */
   private FlowRule.Builder reentry(int table) {
-    long decisions = Flag.DROPPED.bit() | CLAIMANT.mask().longValue();
+    long decisions = Flag.DROPPED.bit() | Flag.ENDED.bit() | CLAIMANT.mask().longValue();
     FlowKey entry = Composition.askKey(dpid);
     return rule(AppStage.NEXT_APP, entry.priority(), "an app sees it again")
         .table(entry.table())
