@@ -2,13 +2,14 @@ package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
+import java.util.List;
 
 /**
  * A fencing token, which names the state on which a replica has made a decision. A replica may be
  * paused or cut off between the decision and its commit. So each partition remembers the highest
  * epoch of each subject, and refuses a {@link NetworkCommand.Decision} that has a lower one.
  *
- * @param subject what the decision depends on, which is the run of an app or the leadership of a
+ * @param subject what the decision depends on, such as the run of an app or the leadership of a
  *     partition
  * @param epoch grows whenever the subject changes
  */
@@ -22,6 +23,20 @@ public record Fence(String subject, long epoch) {
   public static Fence ofApp(NetworkView view, String app) {
     String subject = "the run of app " + app;
     return new Fence(subject, view.epoch(PartitionId.SYSTEM, subject));
+  }
+
+  /**
+   * Returns the fence of a decision that holds until another copy of an app begins to work. That is
+   * a script that a user starts, a standby that takes over, or a new version.
+   */
+  public static Fence ofCopy(NetworkView view, String app) {
+    String subject = "the working copy of app " + app;
+    return new Fence(subject, view.epoch(PartitionId.SYSTEM, subject));
+  }
+
+  /** Returns the fences for removing what an app has left. */
+  public static List<Fence> ofRemoval(NetworkView view, String app) {
+    return List.of(ofApp(view, app), ofCopy(view, app));
   }
 
   /**

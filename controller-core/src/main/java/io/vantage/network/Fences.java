@@ -32,6 +32,13 @@ public final class Fences {
     return Stream.concat(Stream.of(PartitionId.SYSTEM), network.view().dataPartitions().stream());
   }
 
+  /**
+   * Begins an epoch in the system partition, where decisions look it up, and then in all others.
+   */
+  public CompletableFuture<?> begin(Fence fence) {
+    return raise(new Target(PartitionId.SYSTEM, fence)).thenCompose(_ -> raise(fence));
+  }
+
   /** Ends the decisions of the earlier leaders of the partitions that this replica leads. */
   public void raiseTerms(Cluster cluster) {
     for (PartitionLog log : cluster.partitions().values()) {

@@ -137,6 +137,7 @@ final class AppCommits {
 
   CompletableFuture<Collection<Receipt>> addPlaced(List<FlowRule> rules) {
     app.apps.quota.admit(rules);
+    app.addedRules.added(rules);
     return commitAll(NetworkCommands.addAppFlows(rules, network.view()));
   }
 
@@ -153,6 +154,7 @@ final class AppCommits {
    */
   CompletableFuture<Collection<Receipt>> removePlaced(List<FlowKey> keys) {
     keys.forEach(key -> RuleOwnership.requireOwnRule(network.view(), key, app.name));
+    app.addedRules.removed(keys);
     return commitAll(NetworkCommands.removeFlows(keys));
   }
 

@@ -41,6 +41,7 @@ public final class AppRuntime implements AutoCloseable {
   final boolean isFallbackPacketHandler;
   final AppThread thread;
   final OwnTable table;
+  final AddedRules addedRules = new AddedRules(this);
   public final RuntimeContext context;
   final TimeSource time;
   final Apps apps;
@@ -64,6 +65,9 @@ public final class AppRuntime implements AutoCloseable {
 
   /** The common prefix of the names of the app's own classes. */
   private final String classPrefix;
+
+  /** Whether another instance of the app is starting in the place of this one. */
+  volatile boolean isBeingReplaced;
 
   private volatile Optional<AppFailure> lastFailure = Optional.empty();
 
@@ -144,6 +148,9 @@ public final class AppRuntime implements AutoCloseable {
    *     object
    */
   void start() {
+    if (isolated) {
+      addedRules.begin();
+    }
     if (!call("start", each -> each.start(context), START_TIMEOUT)) {
       throw new AppFailedException(name, "was stopped while it started");
     }

@@ -118,6 +118,9 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports, Optional<Turn> turn
         || view.flow(rule.key()).isPresent()) {
       return app.context.commits.addPlaced(List.of(rule)).thenApply(done -> true);
     }
+    if (app.isBeingReplaced) {
+      return CompletableFuture.completedFuture(true); // The next version must not inherit it.
+    }
     if (!AppStage.isOwn(rule.table())) {
       handle.ephemeral.requireNoClash(rule, view);
     }

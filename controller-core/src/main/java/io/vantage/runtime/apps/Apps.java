@@ -165,12 +165,18 @@ public final class Apps implements AutoCloseable {
    */
   public void start(App app, Isolation isolation) {
     AppRuntime next = new AppRuntime(app, isolation, this, time, contextFactory);
+    Optional<AppRuntime> replaced = runtime(next.name).filter(old -> old.isolated);
     Optional<AppRuntime> before;
     try {
       requireOpen(next);
+      replaced.ifPresent(old -> {
+        old.isBeingReplaced = true;
+        removeEphemeralRules(old.name);
+      });
       next.start(); // This may take long, so it must not hold the lock.
       before = put(next);
     } catch (RuntimeException | LinkageError e) {
+      replaced.ifPresent(old -> old.isBeingReplaced = false);
       next.close();
       throw e instanceof AppFailedException known
           ? known
@@ -214,6 +220,11 @@ public final class Apps implements AutoCloseable {
       running = running.stream().filter(each -> each != app).toList();
     }
     composer.update();
+  }
+
+  /** Returns the first rules of the instance that runs under a name now. */
+  public Optional<AddedRules> addedRulesOf(String name) {
+    return runtime(name).map(app -> app.addedRules);
   }
 
   /** Returns the object of a running app. */

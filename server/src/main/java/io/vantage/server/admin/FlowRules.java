@@ -26,8 +26,10 @@ import io.vantage.model.text.RuleText;
 import io.vantage.network.AppTables;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Confirmations;
+import io.vantage.network.Fence;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StateKey;
@@ -67,6 +69,9 @@ public record FlowRules(
     RulesOnSwitches onSwitches,
     SwitchRequests requests,
     AppControl apps) {
+
+  /** The fences must fit into the log entry of their command. */
+  private static final int MAX_FENCED_OWNERS = 32;
 
   private static final Comparator<FlowResponse> ORDER =
       Comparator.comparing(FlowResponse::dpid)
@@ -340,6 +345,10 @@ public record FlowRules(
 
   /** Removes rules, including those of other controllers. Fails if one of them does not exist. */
   public List<Commit> remove(List<FlowKey> keys) {
+    List<NetworkCommand> removals =
+        NetworkCommands.removeFlows(keys).stream()
+            .map(each -> each.fencedBy(fencesOf(each)))
+            .toList();
     Predicate<FlowKey> isUnmanaged = key -> state.view().flow(key).isEmpty();
     keys.stream().filter(isUnmanaged).map(FlowKey::dpid).distinct().forEach(state::catchUp);
     Map<DatapathId, List<FlowKey>> foreign =
@@ -347,7 +356,22 @@ public record FlowRules(
     RulesOnSwitches.Listing found = onSwitches.read(foreign.keySet(), /* fresh= */ true);
     Iterables.concat(foreign.values()).forEach(key -> requireForeignRule(key, found));
     foreign.forEach((dpid, rules) -> Await.switchReply(requests.delete(dpid, rules)));
-    return state.commitAll(NetworkCommands.removeFlows(keys));
+    return state.commitAll(removals);
+  }
+
+  /**
+   * A request may have waited at a paused replica. It must not remove the rules of an app that has
+   * started again meanwhile.
+   */
+  private List<Fence> fencesOf(NetworkCommand.RemoveFlows removal) {
+    return removal.keys().stream()
+        .flatMap(key -> state.view().flow(key).stream())
+        .map(entry -> entry.rule().owner())
+        .distinct()
+        .filter(FlowRules::isApp)
+        .limit(MAX_FENCED_OWNERS)
+        .flatMap(owner -> Fence.ofRemoval(state.view(), owner).stream())
+        .toList();
   }
 
   private static void requireForeignRule(FlowKey key, RulesOnSwitches.Listing found) {

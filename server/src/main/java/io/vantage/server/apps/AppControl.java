@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.apps.fragments.Fragments;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
@@ -50,9 +51,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -88,6 +91,7 @@ public final class AppControl implements AutoCloseable {
   private final Cluster cluster;
   private final Network network;
   private final AppReconciler reconciler;
+  private final OldRules oldRules;
 
   /**
    * Creates the control for one replica.
@@ -107,6 +111,7 @@ public final class AppControl implements AutoCloseable {
     this.network = network;
     this.local = apps;
     this.jars = new Jars(cluster, directory);
+    this.oldRules = new OldRules(cluster, network, apps);
     this.reconciler =
         new AppReconciler(
             cluster.local(),
@@ -114,7 +119,7 @@ public final class AppControl implements AutoCloseable {
             apps,
             new ListedApps(network, configured, directory),
             jars,
-            new AppLauncher(apps, jars, directory.resolve("files")),
+            new AppLauncher(apps, jars, directory.resolve("files"), oldRules),
             log);
     this.remote =
         new RemoteApps(
@@ -139,6 +144,7 @@ public final class AppControl implements AutoCloseable {
         cluster.messaging(),
         (from, empty) ->
             CompletableFuture.completedFuture(new AppsOnReplica(reconciler.status(), PENDING)));
+    oldRules.start();
     local.onSuspended(this::stopEverywhere);
     cluster.joinOnlyIf(() -> reconciler.hasAllJars);
     reconciler.start(caughtUp);
@@ -225,6 +231,36 @@ public final class AppControl implements AutoCloseable {
     return all;
   }
 
+  /**
+   * Checks a change of the whole configuration.
+   *
+   * @throws CommandRejectedException if it would leave an app without effect, because an external
+   *     controller owns the switches
+   */
+  public void requireEffect(Map<String, String> before, Map<String, String> after) {
+    if (!after.containsKey(GatewayMode.KEY)) {
+      return;
+    }
+    Set<String> idle = new TreeSet<>(runningIn(after));
+    idle.removeAll(before.containsKey(GatewayMode.KEY) ? runningIn(before) : Set.of());
+    idle.remove(Fragments.NAME);
+    strategies().forEach(idle::remove);
+    CommandRejectedException.rejectUnless(
+        idle.isEmpty(),
+        "%s cannot run while %s gives the switches to an external controller. Stop these apps, or remove that key",
+        String.join(", ", idle),
+        GatewayMode.KEY);
+  }
+
+  private Set<String> runningIn(Map<String, String> configuration) {
+    return withListedApps(configuration).entrySet().stream()
+        .flatMap(entry ->
+            DesiredApp.appOf(entry.getKey())
+                .filter(_ -> DesiredApp.parse(entry.getValue()).filter(DesiredApp::run).isPresent())
+                .stream())
+        .collect(Collectors.toSet());
+  }
+
   /** Returns all apps by name. */
   public Map<String, DesiredApp> list() {
     return reconciler.desired();
@@ -284,7 +320,7 @@ public final class AppControl implements AutoCloseable {
   /** Removes what a crashed app has left. */
   public CompletableFuture<Receipt> clearCrashed(String name) {
     commitAll(
-        Fence.ofApp(network.view(), name), AppReconciler.removalOfRules(network.view(), name));
+        Fence.ofRemoval(network.view(), name), AppReconciler.removalOfRules(network.view(), name));
     local.removeEphemeralRules(name);
     return remote.crashes.forget(name);
   }
@@ -469,7 +505,7 @@ public final class AppControl implements AutoCloseable {
   private Receipt removeNow(String name) {
     setRunning(name, false).join();
     NetworkView view = network.view();
-    Fence run = Fence.ofApp(view, name);
+    List<Fence> run = List.of(Fence.ofApp(view, name));
     Optional<String> stopped = storedState(name);
     awaitStopped(name, stopped);
     commitAll(run, Lists.transform(view.dataPartitions(), each -> new ForgetState(each, name)));
@@ -507,10 +543,10 @@ public final class AppControl implements AutoCloseable {
     return now.get();
   }
 
-  private void commitAll(Fence fence, List<? extends NetworkCommand> commands) {
+  private void commitAll(List<Fence> fences, List<? extends NetworkCommand> commands) {
     Async.allOf(
             commands.stream()
-                .map(command -> network.change(() -> command.fencedBy(List.of(fence))))
+                .map(command -> network.change(() -> command.fencedBy(fences)))
                 .toList())
         .join();
   }
@@ -566,6 +602,7 @@ public final class AppControl implements AutoCloseable {
   public void close() {
     remote.close();
     reconciler.close();
+    oldRules.close();
     jars.close();
   }
 }

@@ -26,6 +26,7 @@ final class AppLauncher {
 
   private final Apps apps;
   private final Jars jars;
+  private final OldRules oldRules;
 
   /** Has a folder for each Python app, with its unpacked releases and its {@link #STATE}. */
   private final Path directory;
@@ -36,8 +37,9 @@ final class AppLauncher {
   /** Tells a Python app how to reach this replica. Such apps wait until the API is there. */
   volatile Optional<Function<String, Map<String, String>>> pythonEnvironment = Optional.empty();
 
-  AppLauncher(Apps apps, Jars jars, Path directory) {
+  AppLauncher(Apps apps, Jars jars, Path directory, OldRules oldRules) {
     this.apps = apps;
+    this.oldRules = oldRules;
     this.jars = jars;
     this.directory = directory;
   }
@@ -76,6 +78,7 @@ final class AppLauncher {
       loaded.loader().close();
       throw e;
     }
+    oldRules.started(name, jar.release().sha256());
     Runnable stopper = apps.stopperOf(name);
     return () -> {
       stopper.run();

@@ -1,11 +1,13 @@
 package io.vantage.server.remote;
 
 import com.google.common.collect.Sets;
+import io.vantage.network.Fence;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
 import io.vantage.network.StateKey;
 import io.vantage.network.StateMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +38,8 @@ public final class Crashes {
     }
   }
 
-  void recordStop(String app) {
-    var _ = started.network().submit(removal(app));
+  void recordStop(String app, List<Fence> current) {
+    var _ = started.network().submit(removal(app).fencedBy(current));
   }
 
   /** Removes the ephemeral rules of a crashed app, and ends its alarm. */

@@ -6,6 +6,8 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
+import io.vantage.network.Fence;
+import io.vantage.network.Fences;
 import io.vantage.network.Masters;
 import io.vantage.network.Network;
 import io.vantage.northbound.AppRequest;
@@ -74,6 +76,7 @@ public final class RemoteApps implements AutoCloseable {
   final CommandRouter commands;
   private final Cluster cluster;
   private final Network network;
+  private final Fences fences;
   private final Predicate<String> isTaken;
   private final Predicate<String> isInstalledScript;
   private final Predicate<String> isUnproven;
@@ -103,6 +106,7 @@ public final class RemoteApps implements AutoCloseable {
     this.crashes = new Crashes(this, network);
     this.cluster = cluster;
     this.network = network;
+    this.fences = new Fences(network);
     this.apps = apps;
     this.isTaken = isTaken;
     this.commands = new CommandRouter(this, new Masters(cluster, network.view()));
@@ -229,21 +233,23 @@ public final class RemoteApps implements AutoCloseable {
         Duration.ZERO,
         () -> {
           if (subscribers.get(copy.lease.app()) == copy) {
-            crashes.recordStop(copy.lease.app());
+            List<Fence> current = Fence.ofRemoval(network.view(), copy.lease.app());
+            crashes.recordStop(copy.lease.app(), current);
             // The next version of an installed app, or a standby, goes on with the same filters.
             if (!isTaken.test(copy.lease.app()) && !copies.hasStandby(copy.lease.app())) {
-              var _ = storeFilters(copy.lease.app(), List.of());
+              var _ = storeFilters(copy.lease.app(), List.of(), current);
             }
           }
         });
   }
 
   /** Completes when this replica has stored those of the filters that fail closed. */
-  private CompletableFuture<?> storeFilters(String app, List<PacketFilter> filters) {
+  private CompletableFuture<?> storeFilters(
+      String app, List<PacketFilter> filters, List<Fence> current) {
     return FailClosed.change(network.view(), app, filters)
         .<CompletableFuture<?>>map(command ->
             network
-                .submit(command)
+                .submit(command.fencedBy(current))
                 .thenCompose(receipt -> network.await(receipt, READY_TIMEOUT))
                 .exceptionally(error -> null)) // The next heartbeat tries again.
         .orElse(CompletableFuture.completedFuture(null));
@@ -256,7 +262,7 @@ public final class RemoteApps implements AutoCloseable {
       filters.addAll(apps.composer.failClosed.byApp().get(app));
     }
     filters.addAll(copy.lease.subscription().filters());
-    return storeFilters(app, List.copyOf(filters));
+    return storeFilters(app, List.copyOf(filters), List.of(Fence.ofApp(network.view(), app)));
   }
 
   private void add(Subscriber added) {
@@ -275,6 +281,7 @@ public final class RemoteApps implements AutoCloseable {
               if (isKnown) {
                 CompletableFuture.allOf(
                         mastersKnow,
+                        endEarlierCopies(added.lease.app()),
                         storeFilters(added),
                         apps.composer.whenRequestsAreInForce(READY_TIMEOUT))
                     .thenRun(added.outlet::subscribed);
@@ -282,6 +289,17 @@ public final class RemoteApps implements AutoCloseable {
                 added.outlet.leave(ISOLATED);
               }
             });
+  }
+
+  /**
+   * Keeps a paused replica from removing the new copy's rules on behalf of an earlier one. The copy
+   * waits only briefly for that, because it must be able to start during an election.
+   */
+  private CompletableFuture<?> endEarlierCopies(String app) {
+    return fences
+        .begin(Fence.ofCopy(network.view(), app).next(System.currentTimeMillis()))
+        .handle((_, _) -> null)
+        .completeOnTimeout(null, HEARTBEAT_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private static void endReplaced(Subscriber old) {

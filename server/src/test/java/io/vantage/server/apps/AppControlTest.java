@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -326,6 +327,22 @@ class AppControlTest {
       assertThat(apps.outages()).singleElement().asString().contains("acl", "gateway --release");
       network.submit(new NetworkCommand.RemoveConfiguration(GatewayMode.KEY)).join();
       assertThat(apps.list().get("acl").run()).isTrue();
+    }
+  }
+
+  @Test
+  void shouldRefuseAnImportThatGivesTheSwitchesAwayWhileAnAppRuns() {
+    String key = DesiredApp.key("acl");
+    Map<String, String> runs = Map.of(GatewayMode.KEY, "1.3");
+    Map<String, String> stops =
+        Map.of(GatewayMode.KEY, "1.3", key, DesiredApp.builtIn(false).text());
+    try (AppControl apps = control(Set.of("acl"))) {
+      apps.requireEffect(Map.of(), stops);
+
+      assertThatThrownBy(() -> apps.requireEffect(Map.of(), runs))
+          .hasMessageStartingWith("acl cannot run");
+      assertThatThrownBy(() -> apps.requireEffect(stops, runs))
+          .hasMessageStartingWith("acl cannot run");
     }
   }
 

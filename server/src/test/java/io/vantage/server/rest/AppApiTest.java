@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.Timeouts;
 import io.vantage.kit.AppJars;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,28 @@ class AppApiTest {
     assertThat(api.get("/api/v1/flows").path("flows"))
         .as("its rules go with it")
         .allMatch(rule -> rule.path("state").asString().equals("PENDING_REMOVE"));
+  }
+
+  @Test
+  void shouldRemoveOnlyTheRulesThatANewVersionDoesNotAddAgain() {
+    String add =
+        "context.addFlows(java.util.List.of(FlowRule.on(new DatapathId(1)).priority(%d).build()));";
+    install(AppJars.app("mine", "1.0", add.formatted(7) + add.formatted(8)));
+    await().until(() -> prioritiesOfMine().equals(Set.of(7, 8)));
+
+    install(AppJars.app("mine", "2.0", add.formatted(8) + add.formatted(9)));
+
+    await().atMost(Timeouts.TIMEOUT).until(() -> !prioritiesOfMine().contains(7));
+    assertThat(prioritiesOfMine()).containsOnly(8, 9);
+  }
+
+  private Set<Integer> prioritiesOfMine() {
+    return api.get("/api/v1/flows?owner=mine")
+        .path("flows")
+        .valueStream()
+        .filter(rule -> !rule.path("state").asString().equals("PENDING_REMOVE"))
+        .map(rule -> rule.path("priority").asInt())
+        .collect(Collectors.toSet());
   }
 
   @Test
