@@ -116,9 +116,9 @@ public record Backups(
     return new BackupFile(created, with(Tokens.issuedIn(view.configuration()), state), jars);
   }
 
-  private static DesiredState with(Map<String, String> tokens, DesiredState state) {
+  private static DesiredState with(Map<String, String> entries, DesiredState state) {
     Map<String, String> configuration = new TreeMap<>(state.configuration());
-    configuration.putAll(tokens);
+    configuration.putAll(entries);
     return state.withConfiguration(configuration);
   }
 
@@ -206,7 +206,7 @@ public record Backups(
     DesiredState target =
         with(
                 Tokens.toRestore(backup.state().configuration(), view.configuration()),
-                assignPartitions(saved))
+                assignPartitions(with(listedAppsFor(saved), saved)))
             .withFlows(TimedRules.aged(saved.flows(), age, current.flows()));
     Difference difference = plan(current, target);
     if (!dryRun) {
@@ -214,6 +214,12 @@ public record Backups(
       apply(current, target, settle);
     }
     return difference;
+  }
+
+  /** The apps that this replica lists go on, unless the backup says otherwise. */
+  private Map<String, String> listedAppsFor(DesiredState saved) {
+    return Maps.filterKeys(
+        apps.withListedApps(saved.configuration()), isInternalKey.negate()::test);
   }
 
   private boolean runsIn(DesiredState state, String app) {

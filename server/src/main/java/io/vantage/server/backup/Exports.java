@@ -56,6 +56,7 @@ public record Exports(Backups backups, SeerControl seer) {
     DesiredState target =
         file.targetState(lastNumber)
             .withSwitches(file.newSwitches().stream().map(backups::assign).toList());
+    backups.apps().requireEffect(current.state().configuration(), target.configuration());
     Difference difference = backups.plan(current.state(), target);
     if (!dryRun) {
       backups.apply(current.state(), target, settle);

@@ -20,6 +20,7 @@ import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.placement.PlacementSettings;
 import io.vantage.seer.placement.VantageSettings;
 import io.vantage.server.apps.BuiltInApps;
+import io.vantage.server.apps.ListedApps;
 import io.vantage.server.config.ReplicaSettings.HttpSettings;
 import io.vantage.server.config.ReplicaSettings.LoggingSettings;
 import io.vantage.server.config.ReplicaSettings.OpenFlowOptions;
@@ -157,6 +158,7 @@ public final class SettingsReader {
     int problemsBefore = problems.size();
     List<Replica> members = members(values);
     boolean membersAreValid = problems.size() == problemsBefore;
+    Path dataDirectory = base.resolve(values.name("data-directory")).normalize();
     List<String> names = members.stream().map(member -> member.id().name()).toList();
     String replica = values.name("replica");
     if (membersAreValid && !names.contains(replica)) {
@@ -174,7 +176,7 @@ public final class SettingsReader {
         members,
         joins,
         values.section("cluster").text("id"),
-        base.resolve(values.name("data-directory")).normalize(),
+        dataDirectory,
         path(values, "credentials")
             .or(() -> Optional.of(base).filter(here -> Files.exists(here.resolve("ca.crt")))),
         partitions,
@@ -193,7 +195,7 @@ public final class SettingsReader {
                 "must be a URL, for example http://127.0.0.1:8190, or empty",
                 SettingsReader::wan,
                 Optional.empty())),
-        apps(values),
+        apps(values, dataDirectory),
         values
             .section("discovery")
             .duration("interval", Duration.ofMillis(200), MINUTE.multipliedBy(5)),
@@ -327,8 +329,13 @@ public final class SettingsReader {
         .map(name -> base.resolve(name).normalize());
   }
 
-  private static List<String> apps(ConfigValues values) {
-    List<String> apps = values.texts("apps");
+  /** Without a list of its own, a replica goes on with that of its last start. */
+  private static List<String> apps(ConfigValues values, Path dataDirectory) {
+    boolean isDefault =
+        values.config().hasPath("apps")
+            && values.config().getValue("apps").origin().resource() != null;
+    List<String> apps =
+        ListedApps.last(dataDirectory).filter(_ -> isDefault).orElseGet(() -> values.texts("apps"));
     values.require(Set.copyOf(apps).size() == apps.size(), "apps", "lists an app twice");
     Set<String> known = BuiltInApps.names();
     String all = String.join(", ", known);
