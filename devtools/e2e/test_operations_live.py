@@ -21,7 +21,6 @@ from namespaces import own_network
 
 pytestmark = pytest.mark.release
 
-CONFIG = "/etc/vantage/vantage.conf"
 HEALTHY = until("curl -fs http://127.0.0.1:8181/health")
 DENIED = "ip,ip_dst=10.0.9.1"
 HAS_DENIAL = until("ovs-ofctl dump-flows br0 | grep 10.0.9.1")
@@ -50,9 +49,6 @@ class Server(CleanMachine):
             text = source.run(f"dd if=/tmp/files bs=64K skip={block} count=1 status=none | base64")
             self.run(f"echo '{text}' | base64 -d >>/tmp/received")
         self.type("tar -xf /tmp/received")
-
-    def configure(self, lines: str) -> None:
-        self.run(f"echo {shlex.quote('vantage {' + lines + '}')} >>{CONFIG}")
 
     def install_files(self) -> None:
         self.type(printed("deploy", "install -m 644").replace("r1", self.name))
@@ -172,9 +168,9 @@ def test_should_replace_a_lost_cluster_with_one_that_serves_other_machines(site:
     for replica in site.replicas:
         replica.lose_disk()
         replica.install_files()
-        replica.configure("openflow.await-restore = true")
     site.start()
     site.connect_switch()
+    site.first.run(until("vantage alarm list | grep 'drop rules of another cluster'"))
     site.own.run(HAS_DENIAL)
     site.first.type("vantage restore monday.backup")
     site.check()

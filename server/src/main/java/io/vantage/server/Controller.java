@@ -45,6 +45,7 @@ import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.apps.ListedApps;
 import io.vantage.server.backup.Backups;
+import io.vantage.server.backup.RestoreGate;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.events.RecentEvents;
 import io.vantage.server.remote.RemoteApps;
@@ -117,6 +118,7 @@ public final class Controller implements AutoCloseable {
   private final Network externalNetwork;
   final LinkDiscovery discovery;
   final Delays delays;
+  final RestoreGate restoreGate;
   final RecentEvents events;
   final Dispatcher dispatcher;
   private final Southbound southbound;
@@ -172,6 +174,7 @@ public final class Controller implements AutoCloseable {
             new Southbound.Settings(settings.openflow().echoInterval(), settings.assignment()),
             new Southbound.Environment(timers, clock, random));
 
+    this.restoreGate = new RestoreGate(southbound, view, settings.openflow().awaitRestore());
     this.seer =
         new Seer(
             cluster,
@@ -257,7 +260,7 @@ public final class Controller implements AutoCloseable {
         apps,
         dispatcher,
         new SouthboundConnections(
-            southbound, counters, dispatcher.convergence(), versionAlarms, captures),
+            southbound, restoreGate, counters, dispatcher.convergence(), versionAlarms, captures),
         () -> Health.of(cluster, acceptsSwitches.getAsBoolean()));
   }
 

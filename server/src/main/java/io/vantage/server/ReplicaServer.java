@@ -21,7 +21,6 @@ import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Health;
 import io.vantage.server.apps.PortNameMigration;
 import io.vantage.server.backup.OldTables;
-import io.vantage.server.backup.RestoreGate;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.ReplicaSettings.TlsSettings;
 import io.vantage.server.events.Subscribers;
@@ -89,11 +88,7 @@ public final class ReplicaServer implements AutoCloseable {
     this.controller = new Controller(settings, Controller.Environment.real(peerTls));
     Cluster cluster = controller.cluster();
     Southbound southbound = controller.southbound();
-    this.switches =
-        new OpenFlowServer(
-            openflowSettings,
-            new RestoreGate(
-                southbound, controller.network().view(), settings.openflow().awaitRestore()));
+    this.switches = new OpenFlowServer(openflowSettings, controller.restoreGate);
     Masters masters = new Masters(cluster, controller.network().view());
     southbound.setRelays(
         new ConnectionRelays(

@@ -12,6 +12,7 @@ import io.vantage.openflow.reachability.Reachability;
 import io.vantage.runtime.Convergence;
 import io.vantage.server.admin.SwitchConnections;
 import io.vantage.server.admin.SwitchConnectivity;
+import io.vantage.server.backup.RestoreGate;
 import io.vantage.server.switches.SwitchCounters;
 import io.vantage.southbound.SwitchChannel;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
 /** Gives the administration access to the switches of the southbound. */
 record SouthboundConnections(
     Southbound southbound,
+    RestoreGate gate,
     SwitchCounters counters,
     Convergence convergence,
     Supplier<List<String>> refusedVersions,
@@ -61,6 +63,11 @@ record SouthboundConnections(
   @Override
   public boolean isUnreachable(ReplicaId replica) {
     return southbound.reachability().isSilent(replica);
+  }
+
+  @Override
+  public List<String> restoreAlarms() {
+    return gate.alarms();
   }
 
   @Override

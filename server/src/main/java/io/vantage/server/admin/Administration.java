@@ -77,7 +77,7 @@ public final class Administration {
     moves = new ManualMoves(state, access, elector::movesLeaders, settings.transferTimeout());
     health = new ClusterHealth(cluster, ownHealth, access, switches::isUnreachable, apps::lostJars);
     maintenance = new Maintenance(state, health, access);
-    alarms = new Alarms(state, apps, health, access, switches::versionAlarms);
+    alarms = new Alarms(state, apps, health, access, switches);
     auditLog = new AuditLog(cluster, settings.dataDirectory());
   }
 }

@@ -31,20 +31,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * Collects the active alarms of the cluster, its switches and their ports.
- *
- * @param versionAlarms describes the switches that were refused for their OpenFlow version
- */
+/** Collects the active alarms of the cluster, its switches and their ports. */
 public record Alarms(
     ReplicatedState state,
     AppControl apps,
     ClusterHealth health,
     SwitchAccess access,
-    Supplier<List<String>> versionAlarms) {
+    SwitchConnections connections) {
 
   /** Returns all alarms, or only those of one switch. */
   public List<AlarmResponse> list(Optional<DatapathId> switchFilter) {
@@ -94,8 +89,11 @@ public record Alarms(
             alarms.add(alarm(Optional.empty(), AlarmKind.APP_CONFLICT, conflict.message())));
     unreadableFacts()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREADABLE_FACT, why)));
-    versionAlarms
-        .get()
+    connections
+        .restoreAlarms()
+        .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.AWAITS_RESTORE, why)));
+    connections
+        .versionAlarms()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNSUPPORTED_VERSION, why)));
     for (PartitionLog log : state.cluster().partitions().values()) {
       for (PartitionAlarm alarm : log.alarms()) {

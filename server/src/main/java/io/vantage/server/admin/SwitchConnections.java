@@ -40,6 +40,9 @@ public interface SwitchConnections {
   /** Describes the switches that this replica has refused for their OpenFlow version. */
   List<String> versionAlarms();
 
+  /** Describes the switches that this replica leaves alone until the cluster has been restored. */
+  List<String> restoreAlarms();
+
   /**
    * Returns what the switches have not caught up with, as {@link
    * io.vantage.runtime.Convergence#pendingWork} does.

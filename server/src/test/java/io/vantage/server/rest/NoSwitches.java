@@ -49,6 +49,11 @@ class NoSwitches implements SwitchConnections {
   }
 
   @Override
+  public List<String> restoreAlarms() {
+    return List.of();
+  }
+
+  @Override
   public List<String> versionAlarms() {
     return List.of();
   }

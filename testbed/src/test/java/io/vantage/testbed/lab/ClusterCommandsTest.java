@@ -21,11 +21,11 @@ import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.topology.Topologies;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -207,34 +207,41 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void shouldAcceptNoSwitchBeforeItsBackupIsRestored() throws Exception {
+  void shouldLeaveSwitchesWithDenialsAloneUntilItsBackupIsRestored() throws Exception {
     String backup = directory.resolve("backup").toString();
     type("ann", "cluster", "start", "--replicas=1", TIMEOUT_OPTION);
-    type("ann", "app", "start", "acl");
-    assertThat(type("ann", "backup", backup).code()).isZero();
-    type("ann", "cluster", "stop", "--clean");
+    try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("linear,2"), List.of(FIRST))) {
+      String last = "s" + network.size().switches();
+      await().until(() -> type("ann", "switches", "--json").text().contains(last));
+      assertThat(type("ann", "flow", "add", "s1", "ip,ip_dst=10.0.9.1,actions=drop").code())
+          .isZero();
+      assertThat(type("ann", "backup", backup).code()).isZero();
+      type("ann", "cluster", "stop", "--clean");
 
-    LocalClusterPlan plan = new LocalClusterPlan(1, 1, List.of(), "text").awaitingRestore();
-    try (ClusterProcesses cluster = new ClusterProcesses(directory.resolve("new"), plan)) {
-      assertThat(acceptsSwitches()).isFalse();
-      String url = cluster.replicas().get(0).url();
-      assertThat(type("ann", "restore", "--url", url, backup).code()).isZero();
-      await().until(ClusterCommandsTest::acceptsSwitches);
+      LocalClusterPlan plan =
+          new LocalClusterPlan(1, 1, List.of(), false, Map.of("openflow.await-restore", "auto"));
+      try (ClusterProcesses cluster = new ClusterProcesses(directory.resolve("new"), plan)) {
+        String url = "--url=" + cluster.replicas().get(0).url();
+        await()
+            .until(
+                () -> type("ann", "alarm", "list", url).text().contains("drop rules of another"));
+        await().until(() -> type("ann", "switches", "--json", url).text().contains(last));
+        assertThat(type("ann", "flow", "list", "1", url).code()).isEqualTo(ExitCode.NOT_FOUND);
+
+        assertThat(type("ann", "restore", url, backup).code()).isZero();
+
+        await()
+            .until(() ->
+                type("ann", "flow", "list", "1", url)
+                    .text()
+                    .matches("(?s).*10.0.9.1 +drop +ADDED.*"));
+      }
     }
 
     CommandOutput started =
         type("ann", "cluster", "start", "--replicas=1", "--restore", backup, TIMEOUT_OPTION);
     assertThat(started.code()).as(started.text()).isZero();
-    await().until(ClusterCommandsTest::acceptsSwitches);
-    assertThat(type("ann", "apps").text()).containsPattern("acl .*running");
-  }
-
-  private static boolean acceptsSwitches() {
-    try (Socket socket = new Socket(FIRST.getAddress(), FIRST.getPort())) {
-      return socket.isConnected();
-    } catch (IOException refused) {
-      return false;
-    }
+    assertThat(type("ann", "export").text()).contains("10.0.9.1");
   }
 
   @Test

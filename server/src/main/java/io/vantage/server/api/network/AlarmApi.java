@@ -21,6 +21,7 @@ public interface AlarmApi {
     UNREACHABLE,
     DUPLICATE_ID,
     UNSUPPORTED_VERSION,
+    AWAITS_RESTORE,
     REFUSED,
     BLOCKED,
     NO_MAJORITY,
