@@ -8,6 +8,7 @@ import io.vantage.model.SwitchDescription;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkView;
@@ -115,10 +116,16 @@ public final class RestoreGate implements SwitchListener {
                 channel.eventLoop());
   }
 
-  /** The tables between forwarding and the users' pipelines drop only what has nowhere to go. */
+  /**
+   * Detours, and the tables between forwarding and the users' pipelines, drop only stray frames.
+   */
   private static boolean isDenial(FlowCounters listed) {
     FlowRule rule = listed.rule();
-    return Cookies.isReplicated(rule.cookie())
+    boolean isOfDetour =
+        rule.priority() >= TableLayout.DETOUR_PRIORITY
+            && rule.priority() < TableLayout.DETOUR_PRIORITY + 4;
+    return !isOfDetour
+        && Cookies.isReplicated(rule.cookie())
         && listed.isFullyDecoded()
         && rule.drops()
         && (rule.table() <= Stage.FORWARDING.number() || rule.table() > Stage.CONNECTIONS.number());
