@@ -160,6 +160,14 @@ public interface AppContext {
    */
   boolean leadsCluster();
 
+  /**
+   * Returns a context for the changes that this replica decides now, because it {@linkplain
+   * #leadsCluster leads the cluster}. They fail with an {@link
+   * io.vantage.network.OutdatedDecisionException} once another replica has taken over. So a replica
+   * that was paused cannot undo the work of its successor. Call this method for each decision.
+   */
+  AppContext asLeader();
+
   /** Returns the connected switch, if this replica leads it. */
   Optional<Switch> switchOf(DatapathId dpid);
 

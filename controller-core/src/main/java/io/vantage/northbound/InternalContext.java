@@ -138,12 +138,7 @@ public interface InternalContext extends AppContext {
    */
   boolean isMasterOf(DatapathId dpid);
 
-  /**
-   * Returns a context for the changes that this replica decides now, because it {@linkplain
-   * #leadsCluster leads the cluster}. They fail with an {@link
-   * io.vantage.network.OutdatedDecisionException} once another replica has taken over. So a replica
-   * that was paused cannot undo the work of its successor. Call this method for each decision.
-   */
+  @Override
   InternalContext asLeader();
 
   /** Is like {@link #asLeader}, for changes that this replica decides as the master of a switch. */

@@ -24,6 +24,8 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.network.Composition;
 import io.vantage.network.Confirmations;
 import io.vantage.network.Egress;
+import io.vantage.network.Fence;
+import io.vantage.network.FencedNetwork;
 import io.vantage.network.KnownLinks;
 import io.vantage.network.Masters;
 import io.vantage.network.Network;
@@ -151,7 +153,11 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             paths,
             discovery,
             new FloodTree(view::topology, sharedPorts::all, this::areAllPartitionsLed, nanoTime));
-    this.knownLinks = new KnownLinks(network, time.clock());
+    this.knownLinks =
+        new KnownLinks(
+            new FencedNetwork(
+                network, () -> List.of(Fence.ofLeader(cluster.partition(PartitionId.SYSTEM)))),
+            time.clock());
     this.reusedPorts = new ReusedPorts(network, edges, nanoTime);
     this.loops = new LoopAlarms(network, edges, time.clock());
     this.switches = new MasteredSwitches(new Masters(cluster, view));

@@ -91,7 +91,7 @@ final class Planner {
       try {
         plan(flows, rules);
       } finally {
-        var _ = context.removeFlows(rules.unused(routes));
+        var _ = context.asLeader().removeFlows(rules.unused(routes));
         step(rules);
       }
     }
@@ -120,6 +120,7 @@ final class Planner {
       isStepping = true;
       var _ =
           context
+              .asLeader()
               .addFlows(next)
               .thenCompose(_ ->
                   context.whenInstalled(next.stream().map(FlowRule::key).toList(), CONFIRM_TIMEOUT))
