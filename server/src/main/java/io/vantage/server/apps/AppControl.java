@@ -9,6 +9,8 @@ import io.vantage.apps.fragments.Fragments;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
+import io.vantage.model.rule.Match;
+import io.vantage.model.text.MatchText;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Fence;
 import io.vantage.network.GatewayMode;
@@ -284,7 +286,8 @@ public final class AppControl implements AutoCloseable {
     for (String name : crashed()) {
       outages.add(
           "app %s does not run, but its rules stay in force. Start it again, or remove them with 'vantage app stop %1$s'"
-              .formatted(name));
+                  .formatted(name)
+              + droppedFor(name, ". "));
     }
     list().forEach((name, app) -> outageOf(name, app).ifPresent(outages::add));
     return outages;
@@ -301,13 +304,31 @@ public final class AppControl implements AutoCloseable {
     } else if (!app.reason().isEmpty()) {
       return Optional.of(
           "app %s was stopped, until you run 'vantage app start %1$s'. The reason is from %s"
-              .formatted(name, app.reason()));
+                  .formatted(name, app.reason())
+              + droppedFor(name, ". "));
     } else if (!app.run() || local.runs(name) || (failure.isEmpty() && !app.isPython())) {
       return Optional.empty();
     }
     return Optional.of(
         "app %s has no working copy. Its rules stay in force, and Vantage keeps starting it.%s"
-            .formatted(name, failure.orElse("")));
+                .formatted(name, failure.orElse(""))
+            + droppedFor(name, failure.isEmpty() ? " " : ". "));
+  }
+
+  /** Says how to release the packets of an app's handlers, if any of them fails closed. */
+  private String droppedFor(String name, String separator) {
+    List<String> matches =
+        local.composer.failClosed.byApp().get(name).stream()
+            .map(filter ->
+                filter.match().equals(Match.ANY)
+                    ? "those that no rule forwards"
+                    : MatchText.text(filter.match()))
+            .distinct()
+            .toList();
+    return matches.isEmpty()
+        ? ""
+        : "%sThe packets for its handlers are dropped meanwhile (%s). To let them pass, run 'vantage app stop %s'"
+            .formatted(separator, String.join(" and ", matches), name);
   }
 
   /** Returns the installed Python apps that work, but would have no other copy after a crash. */
