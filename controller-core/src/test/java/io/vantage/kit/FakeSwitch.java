@@ -28,7 +28,6 @@ import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.ReceiverChecks;
 import io.vantage.network.TestNetwork;
-import io.vantage.server.api.schema.Role;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.RoleReply;
