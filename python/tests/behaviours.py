@@ -221,7 +221,8 @@ def a_tracked_packet_keeps_its_state_in_a_handler(net):
     firewall, other, seen = App("firewall"), App("other"), []
     other.on_packet_in("udp")(seen.append)
     net.start(firewall)
-    firewall.add_flows(1, "udp,ct_state=-trk,actions=ct(table=5)\nudp,udp_dst=81,ct_state=+trk+new,actions=drop")
+    firewall.add_flow(1, "udp,ct_state=-trk", ["set_field:7->tun_id", "set_field:1->reg0", "ct(table=5)"])
+    firewall.add_flow(1, "udp,udp_dst=81,ct_state=+trk+new,tun_id=7,reg0=1", "drop")
     assert open_ports(net, 80) and is_blocked(net, 81)
     net.start(other)
     assert open_ports(net, 80) and is_blocked(net, 81) and seen
