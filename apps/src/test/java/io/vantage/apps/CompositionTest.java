@@ -410,6 +410,23 @@ class CompositionTest {
   }
 
   @Test
+  void shouldStoreEveryEphemeralRuleThatDrops() {
+    start(
+        "a",
+        "ephemeral priority=1,actions=drop",
+        "ephemeral udp,actions=drop",
+        "ephemeral tcp,actions=output:3");
+
+    assertThat(
+            fabric
+                .network()
+                .view()
+                .flows(new DatapathId(1), entry -> entry.rule().owner().equals("a")))
+        .hasSize(2)
+        .allMatch(entry -> entry.rule().drops());
+  }
+
+  @Test
   void shouldReuseTheTablesOfAppsThatHaveGoneAndSayWhenAllAreTaken() {
     List<Scripted> apps =
         IntStream.rangeClosed(0, AppStage.FIRST_YIELDING - AppStage.FIRST_OWN)

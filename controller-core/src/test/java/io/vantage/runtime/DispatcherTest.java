@@ -151,6 +151,20 @@ class DispatcherTest {
   }
 
   @Test
+  void shouldWithholdPacketsFromAnAppThatMayBeStopped() {
+    dispatcher.start(List.of(recorder));
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
+
+    dispatcher.apps().offerPacketsOnlyTo(_ -> false);
+    dispatcher.packetIn(channel.channel(), packet(1, 5));
+    assertThat(recorder.seen).isEmpty();
+
+    dispatcher.apps().offerPacketsToAll();
+    dispatcher.packetIn(channel.channel(), packet(1, 6));
+    assertThat(recorder.seen).hasSize(1);
+  }
+
+  @Test
   void shouldHoldPacketsUntilMasterAndTakeCopiesOnce() {
     dispatcher.start(List.of(recorder));
     dispatcher.packetIn(channel.channel(), packet(1, 5));
