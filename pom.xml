@@ -6,7 +6,7 @@
 
   <groupId>io.vantage</groupId>
   <artifactId>vantage-parent</artifactId>
-  <version>1.0.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Vantage</name>
   <description>A distributed SDN controller whose leaders sit where they serve best.</description>

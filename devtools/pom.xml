@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.vantage</groupId>
     <artifactId>vantage-parent</artifactId>
-    <version>1.0.0</version>
+    <version>2.0.0</version>
   </parent>
 
   <artifactId>devtools</artifactId>
