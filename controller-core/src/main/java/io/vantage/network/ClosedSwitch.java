@@ -55,8 +55,10 @@ public final class ClosedSwitch {
 
   /** Returns whether a rule rejects all packets of its switch. */
   public static boolean isClosedBy(FlowRule rule) {
-    return rule.purpose().kind() == Purpose.Kind.REJECTION
-        && rule.table() == 0
-        && rule.match().equals(Match.ANY);
+    return rule.table() == 0
+        && rule.priority() >= LOWEST_PRIORITY
+        && rule.priority() <= TableLayout.BLOCK_PRIORITY
+        && rule.match().equals(Match.ANY)
+        && Egress.isBuiltIn(rule);
   }
 }

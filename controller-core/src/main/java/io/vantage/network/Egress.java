@@ -12,6 +12,7 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.FragmentLabel;
 import io.vantage.model.packet.Fragmenter;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
@@ -24,7 +25,6 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
-import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import java.util.ArrayList;
@@ -117,7 +117,9 @@ public record Egress(
    */
   static boolean isBuiltIn(FlowRule rule) {
     return BUILT_IN.contains(rule.owner())
-        || (rule.owner().equals("fragments") && rule.purpose().kind() == Purpose.Kind.PLUMBING);
+        || (rule.owner().equals("fragments")
+            && rule.table() == 0
+            && rule.match().fields().contains(FragmentLabel.NONE));
   }
 
   /**

@@ -34,6 +34,7 @@ import io.vantage.cluster.Rpc;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.WireFormat;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.ClosedSwitch;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.InternalContext;
@@ -102,7 +103,7 @@ class ArchitectureTest {
               DEVTOOLS)
           .and()
           .haveNameNotMatching(
-              ".*\\.(FlowRule|DesiredStore|FragmentRules|SecondPass|RuleConflicts|Policy|Steering|UpgradeGracePeriod)")
+              ".*\\.(FlowRule|DesiredStore|FragmentRules|SecondPass|RuleConflicts|Steering|UpgradeGracePeriod)")
           .should()
           .callMethod(FlowRule.class, "purpose");
 
@@ -335,7 +336,10 @@ class ArchitectureTest {
   /** Another version would misread stored data if one of these changed without a new format. */
   @ArchTest
   static void shouldKeepTheLayoutsOfAllStoredRecords(JavaClasses classes) throws Exception {
-    assertThat(FactTypes.ALL.stream().map(Class::getName))
+    assertThat(
+            FactTypes.ALL.stream()
+                .filter(type -> type != ClosedSwitch.Denials.class)
+                .map(Class::getName))
         .containsExactlyInAnyOrderElementsOf(
             classes.stream()
                 .filter(each -> each.getPackageName().equals(FactTypes.class.getPackageName()))

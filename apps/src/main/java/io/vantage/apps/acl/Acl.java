@@ -5,6 +5,7 @@ import static io.vantage.northbound.InvalidSettingException.checkSetting;
 import com.google.auto.service.AutoService;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import io.vantage.apps.facts.SwitchesFrames;
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.Policy;
@@ -19,6 +20,7 @@ import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.FactPublisher;
+import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.InternalContext;
@@ -142,11 +144,10 @@ public final class Acl implements InternalApp {
                             context.network().topology().hostsAt(host.location()).stream())
                         .anyMatch(matters))
                 .forEach(host -> outdated.request(host.location().dpid()));
-          } else if (event instanceof NetworkEvent.FlowChanged changed
-              && ReceiverRules.isOfForwarding(changed.entry().rule())) {
-            outdated.request(changed.entry().rule().dpid());
           }
         }));
+    Facts<SwitchesFrames> forwarding = new Facts<>(context, SwitchesFrames.class);
+    policy.reconciler.dependsOn(forwarding);
     FactPublisher facts = new FactPublisher(context);
     context.intercept(new BlockedSwitches(context));
     context.configure(
@@ -166,7 +167,7 @@ public final class Acl implements InternalApp {
           // must be in place before a host sends its first packet.
           policy.reconciler.setDesired((sw, topology) ->
               everywhere || Policy.isAtEdge(context, sw, topology, port -> true)
-                  ? new AclRules(context.network(), topology, sw, rules, policy).all()
+                  ? new AclRules(topology, sw, rules, policy, !forwarding.all().isEmpty()).all()
                   : DesiredRules.NOTHING);
         });
   }

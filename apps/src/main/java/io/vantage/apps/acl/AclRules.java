@@ -18,7 +18,6 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
-import io.vantage.network.NetworkView;
 import io.vantage.network.PolicyRegister.Flag;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
@@ -30,7 +29,11 @@ import java.util.stream.Stream;
 
 /** Computes the flow rules of an access list on one switch. Runs on the app's thread. */
 record AclRules(
-    NetworkView view, Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
+    Topology topology,
+    SwitchInfo sw,
+    List<AccessRule> rules,
+    Policy policy,
+    boolean hasForwarding) {
   private static final int TRACK = TableLayout.TRACKING_PRIORITY;
 
   /** The priority of the rules for packets to which the list does not apply. */
@@ -66,7 +69,7 @@ record AclRules(
           match -> all.add(pass(EXEMPT, match).purpose(DISCOVERY).build()));
     }
     if (denies() && sw.hasAppTables()) {
-      all.addAll(new ReceiverRules(view, topology, sw, rules, policy).all());
+      all.addAll(new ReceiverRules(topology, sw, rules, policy, hasForwarding).all());
     }
     return DesiredRules.of(List.copyOf(all));
   }

@@ -25,7 +25,6 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
-import io.vantage.network.NetworkView;
 import io.vantage.network.PolicyRegister;
 import io.vantage.network.PolicyRegister.Flag;
 import io.vantage.network.ReceiverChecks;
@@ -48,7 +47,11 @@ import java.util.stream.Stream;
  * </ol>
  */
 record ReceiverRules(
-    NetworkView view, Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
+    Topology topology,
+    SwitchInfo sw,
+    List<AccessRule> rules,
+    Policy policy,
+    boolean hasForwarding) {
   /** All multicast addresses, and the two broadcast addresses of IPv4. */
   private static final List<IpPrefix> MULTICAST_AND_BROADCAST =
       List.of(IpPrefix.parse("224.0.0.0/3"), IpPrefix.parse("0.0.0.0"), IpPrefix.parse("ff00::/8"));
@@ -89,13 +92,6 @@ record ReceiverRules(
                 .anyMatch(groups ->
                     prefix.length() >= groups.length() && groups.contains(prefix.address())))
         .isPresent();
-  }
-
-  /** Returns whether a rule shows that the app "forwarding" serves its switch. */
-  static boolean isOfForwarding(FlowRule rule) {
-    return rule.table() == Stage.FLOOD.number()
-        && rule.owner().equals(Stage.FLOOD.owner())
-        && rule.match().equals(Match.ANY);
   }
 
   List<FlowRule> all() {
@@ -244,8 +240,7 @@ record ReceiverRules(
                     .actions(
                         Flag.BROADCAST.set(true), new Action.Resubmit(sw.table(Stage.RECEIVERS))));
     // The switch's own flooding cannot leave out a port, so the app "forwarding" does its work.
-    boolean hasForwarding =
-        DesiredRules.rulesOn(view, sw.id(), ReceiverRules::isOfForwarding).findAny().isPresent();
+
     MatchField normal = PolicyRegister.leavesBy(PortNumbers.NORMAL).field();
     Stream<FlowRule.Builder> floodsOfNormal =
         FAMILIES.stream()

@@ -17,6 +17,7 @@ public final class FactTypes {
           RuleLimit.class,
           SegmentVlan.class,
           ServiceAddress.class,
+          SwitchesFrames.class,
           VirtualAddress.class,
           VlanChange.class);
 

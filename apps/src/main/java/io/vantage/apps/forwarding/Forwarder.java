@@ -2,6 +2,7 @@ package io.vantage.apps.forwarding;
 
 import com.google.common.collect.Sets;
 import io.vantage.apps.facts.RuleLimit;
+import io.vantage.apps.facts.SwitchesFrames;
 import io.vantage.apps.forwarding.plan.ChangeTimes;
 import io.vantage.apps.forwarding.plan.ForwardingPlan;
 import io.vantage.apps.forwarding.plan.Transition;
@@ -127,8 +128,8 @@ final class Forwarder {
     reconciler.setPlanner(this::plan);
     publisher.setDesired(() ->
         Stream.concat(
-            Stream.of(new RuleLimit(changed.maxRules()))
-                .filter(limit -> !limit.equals(RuleLimit.DEFAULT)),
+            Stream.of(new SwitchesFrames(), new RuleLimit(changed.maxRules()))
+                .filter(fact -> !fact.equals(RuleLimit.DEFAULT)),
             detours.detours()));
   }
 

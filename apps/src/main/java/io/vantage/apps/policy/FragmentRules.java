@@ -133,7 +133,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
             || FIELDS_WITHOUT_LABEL.contains(each.field()));
     return denial.toBuilder()
         .match(new Match(fields).and(Field.IP_FRAG.parse("first")))
-        .purpose(Purpose.internal("fragments that a rule of " + denial.owner() + " might drop"))
+        .purpose(Purpose.internal("fragments that another rule might drop"))
         .idleTimeoutSeconds(0)
         .hardTimeoutSeconds(0)
         .cookie(0)

@@ -28,7 +28,7 @@ sealed interface PeerFrame {
   int MAGIC = 0x56414E54;
 
   /** The version of these frames and of all messages in them. */
-  byte VERSION = 21;
+  byte VERSION = 22;
 
   int MAX_NAME_BYTES = 255;
 
