@@ -222,8 +222,7 @@ public record Egress(
       return throughSegments(outputs);
     }
     List<Action> checked = receivers.apply(receivers.markRewrites(outputs));
-    // The frame of a packet-in has passed the list, and a fragment cannot pass it without its
-    // label.
+    // A fragment has lost its label here, so the list would drop it for the ports of any denial.
     boolean isFragment =
         frame.length > EthernetHeader.LENGTH + Fragmenter.MTU
             || new PacketFields(0, 0, frame).meets(Field.IP_FRAG.parse("yes"));
@@ -318,6 +317,11 @@ public record Egress(
     }
     List<Action> actions = isBuiltIn(rule) ? composed.actions() : ofUser(composed.actions());
     boolean isChecked = isDelivery && actions.stream().noneMatch(ReceiverChecks::isFlood);
+    if (isChecked
+        && !ports.isEmpty()
+        && !actions.stream().flatMap(action -> portOf(action).stream()).allMatch(ports::contains)) {
+      return composed.toBuilder().drop().build(); // The segments do not know this port yet.
+    }
     return composed.toBuilder()
         .actions(throughSegments(isChecked ? actions : receivers.apply(actions)))
         .build();

@@ -14,7 +14,7 @@ import java.util.Optional;
  * which does not count for routed packets.
  */
 public final class PolicyRegister {
-  private static final Field REGISTER = Field.REG13;
+  public static final Field REGISTER = Field.REG13;
   private static final int PORT_BITS = 16;
   private static final int PORT_MASK = 0xffff;
 

@@ -134,9 +134,12 @@ public record UserTables(DatapathId dpid, Mode mode) {
         || (key.table() == NEXT && key.match().equals(Match.of(Composition.Flag.ENDED.is(true))));
   }
 
-  /** Returns the key under which a rule of the switch is stored. */
-  public static FlowKey storedKey(FlowKey onSwitch) {
-    return isMoved(onSwitch.table())
+  /**
+   * Returns the key under which a rule of the switch is stored. Release 1.0.0 allowed rules in the
+   * moved tables themselves, and a migration must be able to remove them.
+   */
+  public static FlowKey storedKey(NetworkView view, FlowKey onSwitch) {
+    return isMoved(onSwitch.table()) && view.flow(onSwitch).isEmpty()
         ? withTable(onSwitch, onSwitch.table() - FIRST_MOVED)
         : onSwitch;
   }
@@ -150,7 +153,7 @@ public record UserTables(DatapathId dpid, Mode mode) {
     if (mode == Mode.UNCHANGED) {
       return view.flow(onSwitch);
     }
-    return view.flow(storedKey(onSwitch))
+    return view.flow(storedKey(view, onSwitch))
         .map(this::place)
         .filter(entry -> entry.rule().key().equals(onSwitch))
         .or(() -> implied().filter(entry -> entry.rule().key().equals(onSwitch)).findAny());

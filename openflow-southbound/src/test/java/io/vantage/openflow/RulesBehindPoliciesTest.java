@@ -119,6 +119,18 @@ class RulesBehindPoliciesTest {
   }
 
   @Test
+  void shouldRemoveARuleThatTheLastReleaseHasStoredInOneOfTheMovedTables() {
+    connect();
+    FlowRule old = forward.toBuilder().table(55).build();
+    desire(old, denial, drop);
+
+    scenario.undesire(sw, old);
+
+    scenario.until(() -> scenario.state(old.key()).isEmpty());
+    assertThat(sw.flows()).doesNotContainKey(old.key());
+  }
+
+  @Test
   void shouldRepairAndExpireAMovedRule() {
     connect();
     FlowRule brief = forward.toBuilder().idleTimeoutSeconds(30).build();

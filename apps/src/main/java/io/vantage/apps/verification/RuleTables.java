@@ -81,7 +81,7 @@ final class RuleTables {
         .flatMap(desired ->
             desired.revision() == UserTables.IMPLIED
                 ? Optional.of(desired)
-                : view.flow(UserTables.storedKey(rule.key())))
+                : view.flow(UserTables.storedKey(view, rule.key())))
         .map(FlowEntry::rule)
         .orElseGet(() ->
             Composition.undo(rule).withoutOwner().toBuilder()

@@ -46,7 +46,7 @@ public final class RemovedRules {
 
   public FlowRemoved complete(FlowRemoved reported) {
     FlowCounters flow = reported.flow();
-    FlowKey key = UserTables.storedKey(reported.key());
+    FlowKey key = UserTables.storedKey(view, reported.key());
     Optional<FlowEntry> stored =
         view.flow(key)
             .filter(entry -> Cookies.replicated(entry.rule().cookie()) == reported.cookie());

@@ -126,7 +126,7 @@ final class ServiceChecks {
       if (!lacksGroup(entry.rule(), view)) {
         rules.add(Cookies.replicated(egress.apply(entry.rule())).withoutOwner());
       } else if (entry.state() == FlowState.FAILED) {
-        view.flow(UserTables.storedKey(entry.rule().key())).ifPresent(unconfirmed::remove);
+        view.flow(UserTables.storedKey(view, entry.rule().key())).ifPresent(unconfirmed::remove);
       }
     }
     unconfirmed.removeIf(entry -> entry.state() == FlowState.ADDED);

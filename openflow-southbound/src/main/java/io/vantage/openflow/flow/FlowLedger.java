@@ -155,7 +155,9 @@ final class FlowLedger {
     if (key instanceof FlowKey rule) {
       pendingRules.add(
           rule,
-          view.flow(UserTables.storedKey(rule)).map(entry -> entry.rule().owner()).orElse(""));
+          view.flow(UserTables.storedKey(view, rule))
+              .map(entry -> entry.rule().owner())
+              .orElse(""));
     } else {
       pendingResourceKeys.add((Resource.Key) key);
     }

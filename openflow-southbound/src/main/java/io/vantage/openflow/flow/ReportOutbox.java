@@ -101,8 +101,10 @@ final class ReportOutbox {
     }
   }
 
-  private static DesiredKey storedKey(DesiredKey onSwitch) {
-    return onSwitch instanceof FlowKey rule ? UserTables.storedKey(rule) : onSwitch;
+  private DesiredKey storedKey(DesiredKey onSwitch) {
+    return onSwitch instanceof FlowKey rule
+        ? UserTables.storedKey(context.network().view(), rule)
+        : onSwitch;
   }
 
   /** Returns whether a report for this key has not been committed yet. */

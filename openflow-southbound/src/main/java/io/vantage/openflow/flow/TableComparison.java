@@ -123,7 +123,7 @@ final class TableComparison {
     onSwitch.forEach((key, rule) -> {
       if (Cookies.isReplicated(rule.cookie()) && ledger.isUnchangedSince(key, since)) {
         // A stored rule in the wrong table is no leftover, because it may skip a policy.
-        (view.flow(UserTables.storedKey(key)).isPresent() ? wrong : unwanted).add(key);
+        (view.flow(UserTables.storedKey(view, key)).isPresent() ? wrong : unwanted).add(key);
       }
     });
     // An unwanted rule may be a missing rule that the switch has stored in a different form.

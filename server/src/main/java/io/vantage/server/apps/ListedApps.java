@@ -4,10 +4,12 @@ import com.google.common.collect.Sets;
 import io.vantage.apps.fragments.Fragments;
 import io.vantage.apps.intent.Intent;
 import io.vantage.concurrent.Async;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.OutdatedDecisionException;
 import io.vantage.network.StaleVersionException;
+import io.vantage.network.store.DesiredState;
 import io.vantage.server.apps.supervisor.DesiredApp;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +74,24 @@ public final class ListedApps {
     } catch (IOException missingOrDamaged) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns a backup's state with the apps that a list had started. Release 1.0.0 did not store
+   * them, but it stored each stop. So an app that has rules and no state was running. The new
+   * cluster's own list chooses the app that forwards.
+   */
+  public static DesiredState inferredFromRules(DesiredState state) {
+    Map<String, String> configuration = new TreeMap<>(state.configuration());
+    state.flows().stream()
+        .map(FlowRule::owner)
+        .distinct()
+        .filter(name ->
+            BuiltInApps.names().contains(name)
+                && !BuiltInApps.isForwarder(name)
+                && !name.equals(Fragments.NAME))
+        .forEach(name -> configuration.putIfAbsent(DesiredApp.key(name), LISTED));
+    return state.withConfiguration(configuration);
   }
 
   /** Returns whether an app runs that has no state in a configuration. */

@@ -31,6 +31,7 @@ import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
+import io.vantage.server.apps.ListedApps;
 import io.vantage.server.apps.supervisor.DesiredApp;
 import io.vantage.server.apps.supervisor.Release;
 import io.vantage.server.security.Tokens;
@@ -191,8 +192,9 @@ public record Backups(
    * @param settle waits until the switches have caught up with the changes so far
    */
   public Difference restore(BackupFile backup, boolean dryRun, Runnable settle) {
+    DesiredState restored = ListedApps.inferredFromRules(migrated(backup.state()));
     // A running app keeps its own facts true. Older ones could open a denial for a moment.
-    Predicate<String> willRun = app -> runsIn(backup.state(), app);
+    Predicate<String> willRun = app -> runsIn(restored, app);
     // The same holds for the rules that it computes for a connected switch. Any other switch needs
     // them when it connects.
     Set<DatapathId> connected = Set.copyOf(view.topology().connected());
@@ -201,7 +203,7 @@ public record Backups(
         (owner, dpid) -> computing.contains(owner) && connected.contains(dpid);
 
     DesiredState current = withoutInternals(read(false), willRun).without(isComputed);
-    DesiredState saved = withoutInternals(migrated(backup.state()), willRun).without(isComputed);
+    DesiredState saved = withoutInternals(restored, willRun).without(isComputed);
     Duration age = Duration.between(backup.created(), Instant.now());
     DesiredState target =
         with(

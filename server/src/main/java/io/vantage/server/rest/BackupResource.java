@@ -54,14 +54,17 @@ record BackupResource(
   @Override
   public RawResponse exportState(ExportFormat format, boolean stale) {
     // An export without the secrets would erase them when it is imported.
-    if (admin.state.view().configuration().entrySet().stream()
-        .anyMatch(entry ->
-            !secrets
-                .hideInConfiguration(entry.getKey(), entry.getValue())
-                .equals(entry.getValue()))) {
-      throw ApiException.forbidden(
-          "an app has settings that are not public, so an export needs the role operator");
-    }
+    admin
+        .state
+        .view()
+        .configuration()
+        .forEach((key, value) -> {
+          if (!secrets.hideInConfiguration(key, value).equals(value)) {
+            throw ApiException.forbidden(
+                "'%s' has settings that are not public, so an export needs the role operator"
+                    .formatted(key));
+          }
+        });
     return limit.call(() ->
         new RawResponse("application/" + Types.jsonName(format), exports.write(format, stale)));
   }

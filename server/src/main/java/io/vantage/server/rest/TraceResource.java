@@ -12,8 +12,10 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.MatchText;
+import io.vantage.network.PolicyRegister;
 import io.vantage.network.names.Names;
 import io.vantage.network.names.UnknownNameException;
 import io.vantage.server.admin.Administration;
@@ -107,7 +109,10 @@ record TraceResource(Administration admin) implements TraceApi {
 
   private static String changes(PacketFields before, PacketFields after) {
     return after.exactMatch().fields().stream()
-        .filter(value -> !before.meets(value))
+        .filter(value ->
+            !before.meets(value)
+                && value.field() != PolicyRegister.REGISTER
+                && !ReservedMetadata.REGISTERS.contains(value.field()))
         .map(MatchText::text)
         .collect(Collectors.joining(","));
   }
