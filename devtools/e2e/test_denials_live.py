@@ -189,7 +189,7 @@ def test_should_predict_the_packets(ovs, seed):
             if not traced["packet"]["arrives"]:
                 lost.append((trial.accepted, request, traced["packet"]["reason"]))
                 continue
-            eventually(partial(trial.accepted, request), trial.explain([request, traced]), 10)
+            eventually(partial(trial.accepted, request), trial.explain([request, traced]))
             trial.drain()
             answers = [
                 trial.send(host, replace(trial.datagram(host, sender, copy.sport), sport=copy.dport))
@@ -197,7 +197,7 @@ def test_should_predict_the_packets(ovs, seed):
                 if (host, copy.dport) == (receiver, dport)
             ]
             if allowed and traced["works"]:
-                eventually(lambda sent=answers: any(map(trial.answered, sent)), trial.explain([request, traced]), 10)
+                eventually(lambda sent=answers: any(map(trial.answered, sent)), trial.explain([request, traced]))
             elif len(answers) == len(trial.accepted(request)):
                 lost += [(trial.answered, answer, traced["reply"]["reason"]) for answer in answers]
         trial.drain()

@@ -106,9 +106,9 @@ class RulesBehindPoliciesTest {
   }
 
   @Test
-  void shouldMoveARuleIfThePolicyCameWhileTheSwitchHadNoMaster() {
+  void shouldMoveRulesIfThePolicyCameWhileTheSwitchHadNoMaster() {
     connect();
-    desire(forward);
+    desire(forward, drop.toBuilder().hardTimeoutSeconds(3000).build());
     IntStream.rangeClosed(1, 3).forEach(replica -> sw.disconnect(scenario.replica(replica)));
     scenario.desire(sw, denial);
 
@@ -116,6 +116,7 @@ class RulesBehindPoliciesTest {
     scenario.pass(Duration.ofSeconds(1));
 
     assertMoved(forward);
+    assertMoved(drop);
   }
 
   @Test

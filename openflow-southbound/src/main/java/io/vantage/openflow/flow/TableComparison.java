@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Compares what a switch lists with the desired state, and has the {@link FlowProgrammer} repair
@@ -102,6 +103,11 @@ final class TableComparison {
     }
     programmer.barriers.listed(onSwitch);
     ledger.prune(since);
+    Set<FlowKey> timed =
+        onSwitch.values().stream()
+            .filter(rule -> rule.hasTimeout() && Cookies.isReplicated(rule.cookie()))
+            .map(rule -> UserTables.storedKey(view, rule.key()))
+            .collect(Collectors.toSet());
     List<FlowEntry> missing = new ArrayList<>();
     List<FlowKey> wrong = new ArrayList<>();
     List<FlowKey> unwanted = new ArrayList<>();
@@ -109,7 +115,9 @@ final class TableComparison {
       FlowKey key = entry.rule().key();
       FlowRule installed = onSwitch.remove(key);
       if (ledger.isUnchangedSince(key, since)) {
-        compareRule(entry, installed, switchIsEmpty, wrong, unwanted);
+        boolean cannotHaveExpired =
+            switchIsEmpty || (installed == null && timed.contains(UserTables.storedKey(view, key)));
+        compareRule(entry, installed, cannotHaveExpired, wrong, unwanted);
         if (installed == null
             && FlowProgrammer.isConfirmed(entry)
             && ledger.isUnchangedSince(key, since)) {
@@ -143,21 +151,20 @@ final class TableComparison {
    * Compares one desired rule with the installed one, which is null if it is missing.
    *
    * <p>A missing rule with a timeout counts as expired, because its flow-removed message may have
-   * been lost during a change of master. There are two exceptions, in which the rule is written
-   * again: the rule is too young to have expired, or the switch has no rules at all, which means
-   * that it was restarted or cleared.
+   * been lost during a change of master. It is written again instead if it is too young to have
+   * expired.
    *
    * <p>A rejected rule is retried only if the table was full or a port was missing.
    *
-   * @param switchIsEmpty whether the switch has no replicated rules, except those written since the
-   *     last comparison
+   * @param cannotHaveExpired whether the switch was restarted or cleared, or still has the rule in
+   *     the table from which it must {@linkplain UserTables move}
    * @param wrong receives the rules that are missing or differ
    * @param unwanted receives the rules that must be removed
    */
   private void compareRule(
       FlowEntry entry,
       FlowRule installed,
-      boolean switchIsEmpty,
+      boolean cannotHaveExpired,
       List<FlowKey> wrong,
       List<FlowKey> unwanted) {
     FlowRule rule = entry.rule();
@@ -173,7 +180,7 @@ final class TableComparison {
       }
     } else if (FlowProgrammer.isConfirmed(entry)) {
       if (installed == null
-          && !switchIsEmpty
+          && !cannotHaveExpired
           && (ledger.mayHaveExpired(key, rule.idleTimeoutSeconds())
               || ledger.mayHaveExpired(key, rule.hardTimeoutSeconds()))) {
         programmer.expired(entry);

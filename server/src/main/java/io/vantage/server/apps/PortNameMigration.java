@@ -1,7 +1,6 @@
 package io.vantage.server.apps;
 
 import io.vantage.concurrent.Repeater;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
@@ -22,7 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Lets the ports in settings of version 1.0 follow their names. That version stored {@code s1-eth2}
  * as {@code s1-eth2@0x1/2}, in which only the number counts. The text before the {@code @} may also
- * be a name that a user has set, so it replaces the number only once the switch confirms it.
+ * be a name that a user has set, so it replaces the number only once the switch has a port with
+ * that name.
  */
 public final class PortNameMigration {
   private static final Logger LOG = LoggerFactory.getLogger(PortNameMigration.class);
@@ -91,16 +91,18 @@ public final class PortNameMigration {
     return sw.isPresent()
         ? IN_MIRROR
             .matcher(line)
-            .replaceAll(
-                port -> hasName(sw.get(), port.group(2), port.group(1), topology) ? "$1@$1" : "$0")
+            .replaceAll(port -> hasPort(sw.get(), port.group(1), topology) ? "$1@$1" : "$0")
         : WITH_SWITCH
             .matcher(line)
-            .replaceAll(port ->
-                hasName(port.group(2), port.group(3), port.group(1), topology) ? "$1@$2/$1" : "$0");
+            .replaceAll(
+                port -> hasPort(port.group(2), port.group(1), topology) ? "$1@$2/$1" : "$0");
   }
 
-  private static boolean hasName(String sw, String number, String name, Topology topology) {
-    ConnectPoint port = new ConnectPoint(DatapathId.parse(sw), Integer.parseInt(number));
-    return PortRef.allOf(port, topology).contains(new PortRef(port.dpid(), name));
+  /** The port may have another number by now, for example if the settings come from a backup. */
+  private static boolean hasPort(String sw, String name, Topology topology) {
+    DatapathId dpid = DatapathId.parse(sw);
+    return topology.portsOf(dpid).stream()
+        .anyMatch(
+            port -> PortRef.allOf(port.connectPoint(), topology).contains(new PortRef(dpid, name)));
   }
 }
