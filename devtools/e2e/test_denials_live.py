@@ -18,11 +18,18 @@ from live_network import SEEDS
 from random_policies import PORTS, VIRTUAL_IP, VIRTUAL_MAC, Forwarding, Policies
 from shared_cluster import forget_network
 from vantage_sdn import App, Client
+from vantage_sdn.rest import Replicas
 
 pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=1, scope="module")]
 
 SERIALS = itertools.count(1)
 GROUP_DESTINATIONS = [(BROADCAST, "10.0.0.255"), ("01:00:5e:01:01:01", "239.1.1.1"), (VIRTUAL_MAC, VIRTUAL_IP)]
+
+
+@pytest.fixture(autouse=True)
+def real_controller(monkeypatch):
+    """The tests of the Python package, in the same process, keep all apps away from real controllers."""
+    monkeypatch.setattr(Replicas, "simulated_url", None)
 
 
 @pytest.fixture(scope="module")

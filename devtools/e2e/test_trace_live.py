@@ -271,7 +271,8 @@ def test_should_cover_fragments_beside_a_stateful_firewall_and_unusual_rules(net
         await_convergence()
         assert vantage("apps/fragments")["replicas"]["r1"]["failures"] == 0
         # One rule sends the fragments of UDP to the controller, and one drops those for the port.
-        assert vantage("flows?owner=fragments")["total"] == 2
+        # The other two drop the first fragments of TCP and SCTP.
+        assert vantage("flows?owner=fragments")["total"] == 4
     finally:
         vantage("switches/s2/flows/text", "DELETE", rules)
         command("app", "settings", "acl", "rules=[]")

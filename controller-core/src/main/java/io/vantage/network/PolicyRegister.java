@@ -20,7 +20,7 @@ public final class PolicyRegister {
 
   /** What has happened to a packet so far. */
   public enum Flag {
-    /** Its connection has been looked up for the present output. */
+    /** It is back from the connection tracker, for the present output or as a fragment. */
     LOOKED_UP,
     /** It counts as a broadcast for the present output, even if its frame names one host. */
     BROADCAST,

@@ -12,12 +12,14 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
+import io.vantage.model.packet.FragmentLabel;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.PolicyRegister;
 import io.vantage.network.PolicyRegister.Flag;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
@@ -104,6 +106,7 @@ record AclRules(
                     .actions(Flag.UNCHECKED.set(true), Tracking.REMEMBER)),
         Stream.of(lookUp(TRACK, ip, Zone.ALLOWED), pass(1, ip).actions(Tracking.REMEMBER)),
         remember(EXEMPT, ip, List.of(Zone.ALLOWED)),
+        rememberFragments(ip),
         policy.hosts.gatewayMac().stream().flatMap(gateway -> routedTrackingRules(ip, gateway)));
   }
 
@@ -147,6 +150,31 @@ record AclRules(
         rule(Stage.CONNECTIONS, priority + 1, tcp)
             .actions(Lists.transform(zones, tracking::refresh)),
         rule(Stage.CONNECTIONS, priority, packets).actions(open));
+  }
+
+  /**
+   * The userspace datapath collects fragments in the connection tracker, and then gives all of them
+   * the remaining actions of the last one. So labelled fragments of UDP start anew afterwards,
+   * because a rule may rewrite the port that only the first one has.
+   */
+  private Stream<FlowRule.Builder> rememberFragments(Match ip) {
+    Tracking tracking = new Tracking(sw.id());
+    Match tracked =
+        ip.and(FragmentLabel.matching(ip.and(MatchField.UDP)), tracking.lookedUpIn(Zone.ALLOWED));
+    return Stream.of(
+        rule(Stage.CONNECTIONS, EXEMPT + 6, tracked)
+            .actions(
+                Flag.LOOKED_UP.set(true),
+                tracking.remember(Zone.ALLOWED, sw.table(Stage.CONNECTIONS)),
+                new Action.Exit()),
+        rule(
+                Stage.CONNECTIONS,
+                EXEMPT + 7,
+                tracked.and(PolicyRegister.has(Flag.LOOKED_UP, true).field()))
+            .actions(
+                Flag.LOOKED_UP.set(false),
+                new Action.ClearConntrack(),
+                new Action.Resubmit(sw.tableAfter(Stage.ACCESS))));
   }
 
   /** Selects the ports whose packets have passed another switch of ours. */

@@ -61,6 +61,12 @@ record ReceiverRules(
   private static final List<MatchField> FAMILIES = List.of(MatchField.IPV4, MatchField.IPV6);
   private static final MatchField MULTICAST =
       Field.ETH_DST.parse("01:00:00:00:00:00/01:00:00:00:00:00");
+
+  /**
+   * A second visit to the connection tracker would lose a fragment, so it never counts as a reply.
+   */
+  private static final MatchField WHOLE = Field.IP_FRAG.parse("no");
+
   private static final Purpose PASSES = Purpose.plumbing("packets that may reach their receiver");
 
   /**
@@ -144,7 +150,7 @@ record ReceiverRules(
           rule(
                   Stage.RECHECK,
                   ABOVE_LIST,
-                  Match.of(family, PolicyRegister.has(Flag.LOOKED_UP, false).field()))
+                  Match.of(family, WHOLE, PolicyRegister.has(Flag.LOOKED_UP, false).field()))
               .actions(
                   Flag.LOOKED_UP.set(true),
                   new Tracking(sw.id()).lookUp(Zone.ALLOWED, sw.table(Stage.RECHECK))));

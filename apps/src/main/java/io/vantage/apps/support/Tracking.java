@@ -60,6 +60,11 @@ public record Tracking(DatapathId dpid) {
     return action(true, zone, OptionalInt.empty(), Optional.empty());
   }
 
+  /** Remembers a packet's connection, and continues in a table. */
+  public Action remember(Zone zone, int table) {
+    return action(true, zone, OptionalInt.of(table), Optional.empty());
+  }
+
   /** Updates a packet's connection if it is remembered already. */
   public Action refresh(Zone zone) {
     return action(false, zone, OptionalInt.empty(), Optional.empty());
