@@ -6,6 +6,8 @@ import ipaddress
 import json
 import socket
 import struct
+import threading
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import dataclass
 from typing import Any
@@ -31,6 +33,13 @@ class Host:
     @property
     def ip(self) -> str:
         return f"10.0.0.{self.number}"
+
+    def answer(self, frame: bytes) -> bytes | None:
+        """Returns the reply if the frame is an ARP request for this host. Vantage forgets a host that is silent."""
+        if frame[12:14] + frame[20:22] + frame[38:42] != struct.pack("!HH", ARP, 1) + socket.inet_aton(self.ip):
+            return None
+        own = _mac(self.mac) + socket.inet_aton(self.ip)
+        return frame[6:12] + _mac(self.mac) + frame[12:20] + struct.pack("!H", 2) + own + frame[22:32]
 
     def announcement(self) -> bytes:
         own = _mac(self.mac) + socket.inet_aton(self.ip)
@@ -82,6 +91,7 @@ class DummyNetwork(ExitStack):
     def __init__(self, ovs: DummySwitches, size: int) -> None:
         super().__init__()
         self._ovs = ovs
+        self._lock = threading.RLock()
         self.switches = range(1, size + 1)
         self.hosts = [Host(3 * (dpid - 1) + port, dpid, port) for dpid in self.switches for port in HOST_PORTS]
         self.links = [(dpid, dpid % size + 1) for dpid in self.switches if size > 2 or dpid < size]
@@ -102,13 +112,23 @@ class DummyNetwork(ExitStack):
             self._captures[host].seek(0, 2)
         self._unread = dict.fromkeys(self.hosts, b"")
         assert all(capture.tell() >= PCAP_HEADER_BYTES for capture in self._captures.values())
+        self._arrivals: list[tuple[Host, Datagram]] = []
+        ended = threading.Event()
+        listener = self.enter_context(ThreadPoolExecutor(1)).submit(self._listen, ended)
+        self.callback(listener.result)
+        self.callback(ended.set)
+
+    def _listen(self, ended: threading.Event) -> None:
+        while not ended.wait(0.05):
+            self.received()
 
     def appctl(self, command: str, *arguments: str) -> Any:
         """Does what ovs-appctl does, without the time to start it."""
-        self._control.sendall(json.dumps({"id": 0, "method": command, "params": arguments}).encode())
-        received = b""
-        while not received.endswith(b"}"):
-            received += self._control.recv(65536)
+        with self._lock:
+            self._control.sendall(json.dumps({"id": 0, "method": command, "params": arguments}).encode())
+            received = b""
+            while not received.endswith(b"}"):
+                received += self._control.recv(65536)
         response = json.loads(received)
         assert not response["error"], response
         return response["result"]
@@ -123,16 +143,23 @@ class DummyNetwork(ExitStack):
         self._ovs.run("ovs-vsctl", "remove", "interface", f"s{link[1]}-eth{PREVIOUS_PORT}", "options", "stream")
 
     def received(self) -> list[tuple[Host, Datagram]]:
-        """Returns the datagrams that have left the ports of the hosts since the last call."""
-        found = []
-        for host, capture in self._captures.items():
-            data = self._unread[host] + capture.read()
-            while len(data) >= RECORD_HEADER_BYTES:
-                end = RECORD_HEADER_BYTES + struct.unpack_from("=I", data, 8)[0]
-                if len(data) < end:
-                    break
-                if datagram := Datagram.parse(data[RECORD_HEADER_BYTES:end]):
-                    found.append((host, datagram))
-                data = data[end:]
-            self._unread[host] = data
-        return found
+        """Returns all datagrams that have left the ports of the hosts, and lets the hosts answer ARP."""
+        with self._lock:
+            for host in self.hosts:
+                for frame in self._new_frames(host):
+                    if datagram := Datagram.parse(frame):
+                        self._arrivals.append((host, datagram))
+                    elif reply := host.answer(frame):
+                        self.send(host, reply)
+            return list(self._arrivals)
+
+    def _new_frames(self, host: Host) -> list[bytes]:
+        frames, data = [], self._unread[host] + self._captures[host].read()
+        while len(data) >= RECORD_HEADER_BYTES:
+            end = RECORD_HEADER_BYTES + struct.unpack_from("=I", data, 8)[0]
+            if len(data) < end:
+                break
+            frames.append(data[RECORD_HEADER_BYTES:end])
+            data = data[end:]
+        self._unread[host] = data
+        return frames

@@ -48,7 +48,7 @@ class Trial(ExitStack):
         self.net = self.enter_context(DummyNetwork(ovs, self.chance.choice((1, 2, 3, 4))))
         self.policies = Policies(self.chance, self.net.hosts)
         self.draw = Forwarding(self.chance, self.net, is_traceable)
-        self.story, self.arrivals, self.senders = [], [], {}
+        self.story, self.senders = [], {}
 
     def start(self):
         await_discovery(REPLICAS[:1], len(self.net.switches), len(self.net.links))
@@ -139,8 +139,7 @@ class Trial(ExitStack):
 
     def accepted(self, sent):
         """Returns the hosts that would accept a copy of a datagram, each with that copy."""
-        self.arrivals += self.net.received()
-        return [(host, copy) for host, copy in self.arrivals if copy.serial == sent.serial and copy.is_for(host)]
+        return [(host, copy) for host, copy in self.net.received() if copy.serial == sent.serial and copy.is_for(host)]
 
     def answered(self, reply):
         """Returns the copies of a reply that the socket of the request would accept."""
@@ -153,7 +152,6 @@ class Trial(ExitStack):
                 await_convergence()
             for _ in range(4 * len(self.net.switches)):
                 self.net.appctl("version")
-        self.arrivals += self.net.received()
 
     def explain(self, faults):
         return "\n".join([*self.story, *map(str, faults[:8])])
@@ -172,7 +170,7 @@ def test_should_keep_all_packets_from_denied_hosts(ovs, seed):
 
         leaks = [
             (host, copy)
-            for host, copy in trial.arrivals
+            for host, copy in trial.net.received()
             if host != (sender := trial.senders[copy.serial]) and trial.policies.denies(sender, host, copy)
         ]
         assert not leaks, trial.explain(leaks)
