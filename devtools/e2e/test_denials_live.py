@@ -45,7 +45,9 @@ class Trial(ExitStack):
         super().__init__()
         self.chance, self.is_traceable = random.Random(seed), is_traceable
         self.callback(forget_network)
-        self.net = self.enter_context(DummyNetwork(ovs, self.chance.choice((1, 2, 3, 4))))
+        # A ring of four has equal paths, of which a trace reports the worst, and a packet takes any.
+        sizes = (1, 2, 3, 3 if is_traceable else 4)
+        self.net = self.enter_context(DummyNetwork(ovs, self.chance.choice(sizes)))
         self.policies = Policies(self.chance, self.net.hosts)
         self.draw = Forwarding(self.chance, self.net, is_traceable)
         self.story, self.senders = [], {}
