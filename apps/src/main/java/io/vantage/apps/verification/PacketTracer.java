@@ -157,8 +157,17 @@ public final class PacketTracer {
     List<Trace> traces = new ArrayList<>();
     Deque<List<Integer>> untried = new ArrayDeque<>(List.of(List.of()));
     while (!untried.isEmpty() && traces.size() < MAX_TRACES) {
-      Traversal traversal = new Traversal(this, frame, isReply, untried.remove());
-      traces.add(traversal.from(latest.location()));
+      List<Integer> choices = untried.remove();
+      Traversal traversal = new Traversal(this, frame, isReply, choices);
+      Trace trace = traversal.from(latest.location());
+      if (traversal.hasSkippedFlood && trace.outcome() != Trace.Outcome.ALLOWED) {
+        // A rule may still deliver another copy of the flood.
+        Traversal flood = new Traversal(this, frame, isReply, choices);
+        flood.followsFloods = true;
+        Trace ofCopy = flood.from(latest.location());
+        trace = ofCopy.outcome() == Trace.Outcome.ALLOWED ? ofCopy : trace;
+      }
+      traces.add(trace);
       untried.addAll(traversal.alternatives);
     }
     return traces;

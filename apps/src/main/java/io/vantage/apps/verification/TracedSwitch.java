@@ -81,12 +81,14 @@ final class TracedSwitch implements Pipeline.Tables {
   @Override
   public Optional<FlowRule> lookup(int table, PacketFields packet) {
     if (table == Stage.FLOOD.ordinal()
+        && !traversal.followsFloods
         && tables
             .matching(table, packet)
             .limit(1)
             .map(tables::originalRule)
             .anyMatch(TracedSwitch::floods)) {
-      // Of all flooded copies, only the one that a forwarding app would deliver matters.
+      // Of all flooded copies, the one that a forwarding app would deliver explains the most.
+      traversal.hasSkippedFlood = true;
       return Optional.of(FlowRule.on(id).table(0).output(PortNumbers.CONTROLLER).build());
     }
     // A requested packet continues unless its app claims it, which a trace cannot know.

@@ -43,6 +43,11 @@ final class Traversal {
   final List<Step> steps = new ArrayList<>();
   final byte[] sent;
   final boolean isReply;
+
+  /** Whether to follow all copies of a flood, and not only the one to its receiver. */
+  boolean followsFloods;
+
+  boolean hasSkippedFlood;
   private final List<Integer> choices;
   final List<List<Integer>> alternatives = new ArrayList<>();
   private Optional<Trace.Delivery> delivery = Optional.empty();
