@@ -52,17 +52,21 @@ class Trial(ExitStack):
         self.draw = Forwarding(self.chance, self.net, is_traceable)
         self.story, self.senders = [], {}
 
-    def start(self):
+    def discover(self):
         await_discovery(REPLICAS[:1], len(self.net.switches), len(self.net.links))
         await_convergence()
         for host in self.net.hosts:
             self.net.send(host, host.announcement())
         eventually(lambda: len(vantage("hosts")["hosts"]) == len(self.net.hosts), "all hosts")
+
+    def start(self):
+        self.discover()
         steps = [partial(self.start_policy, *each) for each in self.policies.settings.items()]
         steps += [self.add_rules, self.add_rules]
         optional = [self.start_app, self.add_intent, *[self.add_tunnel] * bool(self.net.links)]
         optional += [self.fail_link] * (len(self.net.links) > 2) + [self.start_handler] * (not self.is_traceable)
         steps += [step for step in optional if self.chance.random() < 0.6]
+        steps += [self.stop_forwarding] * (not self.is_traceable and self.chance.random() < 0.2)
         for step in self.chance.sample(steps, len(steps)):
             step()
         await_convergence()
@@ -77,6 +81,12 @@ class Trial(ExitStack):
         self.post(f"apps/{app}/settings", settings, "PUT")
         self.callback(await_convergence)
         self.callback(vantage, f"apps/{app}/settings", "PUT", {key: [] for key in settings})
+
+    def stop_forwarding(self):
+        self.post("apps/forwarding/state", {"state": "stopped"}, "PUT")
+        await_convergence()
+        self.post("flows?owner=forwarding", None, "DELETE")
+        self.callback(vantage, "apps/forwarding/state", "PUT", {"state": "running"})
 
     def add_group(self, owner, dpid):
         number, kind = self.draw.priority(), self.chance.choice(["all", *["select"] * (not self.is_traceable)])
@@ -211,3 +221,26 @@ def test_should_predict_the_packets(ovs, seed):
 
         faults += [(sent, reason, copies(sent)) for copies, sent, reason in lost if copies(sent)]
         assert not faults, trial.explain(faults)
+
+
+@pytest.mark.parametrize(
+    ("app", "settings"),
+    [("acl", {"rules": ["deny src=10.0.0.1 dst=10.0.0.3"]}), ("segments", {"segments": ["a ports=1/1,1/2"]})],
+)
+def test_should_switch_normally_without_the_app_forwarding(ovs, app, settings):
+    with Trial(ovs, seed=2, is_traceable=False) as trial:
+        sender, receiver, denied = trial.net.hosts
+        trial.discover()
+        trial.stop_forwarding()
+        trial.start_policy(app, settings)
+        trial.add_text(1, "actions=normal")
+        await_convergence()
+
+        def receivers(sent):
+            eventually(lambda: any(copy.serial == sent.serial for _, copy in trial.net.received()), str(sent))
+            trial.drain()
+            return [host for host, copy in trial.net.received() if copy.serial == sent.serial]
+
+        assert receivers(trial.send(sender, trial.datagram(sender, (VIRTUAL_MAC, VIRTUAL_IP)))) == [receiver]
+        assert denied not in receivers(trial.send(receiver, trial.datagram(receiver, sender)))
+        assert receivers(trial.send(sender, trial.datagram(sender, receiver))) == [receiver]

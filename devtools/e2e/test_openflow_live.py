@@ -57,6 +57,10 @@ def assert_same(ours: dict, theirs: dict, inputs: dict) -> None:
         pytest.fail(f"{len(wrong)} of {len(inputs)} differ:\n" + "\n".join(sorted(wrong, key=len)[:2]))
 
 
+def last_failure_of_fragments() -> dict | None:
+    return Client().request("GET", "apps/fragments")["replicas"]["r1"].get("lastFailure")
+
+
 def ages(ovs, name: str) -> list[float]:
     return [float(age) for age in re.findall(r"duration=([\d.]+)s", ovs.ofctl("dump-flows", name))]
 
@@ -66,6 +70,7 @@ def test_should_install_the_same_rules_as_ofctl(ovs, protocol, dpid, count):
     generator, vantage = Generator(SEED), Client("rest")  # An operator can use all tables.
     rules = {n: generator.rule(n, generator.randint(0, LAST_TABLE)) for n in range(FIRST, FIRST + count)}
     ours, from_dump, theirs, from_list = (bridge(ovs, dpid + i, i < 2, protocol) for i in range(4))
+    failure = last_failure_of_fragments()
 
     ovs.ofctl("add-flows", theirs, "-", text="\n".join(rules.values()))
     expected = dump(ovs, theirs)
@@ -88,6 +93,7 @@ def test_should_install_the_same_rules_as_ofctl(ovs, protocol, dpid, count):
     found = ages(ovs, ours)
     elapsed = time.monotonic() - start  # The ages include the time until the switch has listed the rules.
     assert sum(age < elapsed for age in found) == 2
+    assert last_failure_of_fragments() == failure
 
 
 def test_should_refuse_what_ofctl_refuses(ovs):

@@ -265,11 +265,12 @@ def test_should_warn_if_a_switch_refuses_the_rules_of_the_firewall(net: Any) -> 
 def test_should_cover_fragments_beside_a_stateful_firewall_and_unusual_rules(net: Any) -> None:
     matches = "udp,udp_dst=69", "tcp,tcp_dst=23,tcp_flags=+syn", "sctp6,sctp_dst=9"
     rules = {"text": "".join(f"table=forwarding,{match},actions=drop\n" for match in matches)}
+    failures = vantage("apps/fragments")["replicas"]["r1"]["failures"]
     command("app", "settings", "acl", 'rules=["allow reply", "deny src=printer"]')
     vantage("switches/s2/flows/text?wait=ADDED", "POST", rules)
     try:
         await_convergence()
-        assert vantage("apps/fragments")["replicas"]["r1"]["failures"] == 0
+        assert vantage("apps/fragments")["replicas"]["r1"]["failures"] == failures
         # One rule sends the fragments of UDP to the controller, and one drops those for the port.
         # The other two drop the first fragments of TCP and SCTP.
         assert vantage("flows?owner=fragments")["total"] == 4

@@ -256,7 +256,8 @@ public record Egress(
 
   /**
    * Replaces what the policies cannot check. The action "normal" knows nothing of segments, so
-   * Vantage switches such frames itself. A bundle loses its guarded ports.
+   * Vantage switches such frames itself. A bundle loses its guarded ports, and the output "in_port"
+   * cannot be pointed at another host.
    */
   private List<Action> prepare(List<Action> actions, Supplier<List<Action>> normal) {
     List<Action> prepared = new ArrayList<>();
@@ -265,6 +266,8 @@ public record Egress(
         case Action.Output _ when action.equals(NORMAL) -> prepared.addAll(normal.get());
         case Action.WriteActions set ->
             prepared.add(new Action.WriteActions(prepare(set.actions(), normal)));
+        case Action.SetField set when set.field().field() == Field.IN_PORT ->
+            prepared.add(new Action.SetField(Field.IN_PORT.is(PortNumbers.CONTROLLER)));
         case Action.Bundle bundle ->
             prepared.add(
                 new Action.Bundle(
@@ -282,7 +285,12 @@ public record Egress(
     return receivers.markRewrites(
         prepare(
             actions,
-            () -> List.of(ports.isEmpty() ? NORMAL : new Action.Resubmit(Stage.SOURCES.number()))));
+            () ->
+                ports.isEmpty()
+                    ? List.of(NORMAL)
+                    : List.of(
+                        PolicyRegister.setPort(PortNumbers.NORMAL),
+                        new Action.Resubmit(Stage.SOURCES.number()))));
   }
 
   /** A flood becomes a list of ports. */

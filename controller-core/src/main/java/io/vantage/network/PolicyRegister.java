@@ -24,6 +24,10 @@ public final class PolicyRegister {
     LOOKED_UP,
     /** It counts as a broadcast for the present output, even if its frame names one host. */
     BROADCAST,
+    /** The present output leads to a port at which no IPv4 address is known. */
+    NO_IPV4,
+    /** The same for IPv6, apart from link-local addresses. */
+    NO_IPV6,
     /** The access list may not have seen it with its present addresses. */
     UNCHECKED,
     /** The caller of the {@link UserTables} waits to take it to table 5. */

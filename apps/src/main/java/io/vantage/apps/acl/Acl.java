@@ -5,9 +5,9 @@ import static io.vantage.northbound.InvalidSettingException.checkSetting;
 import com.google.auto.service.AutoService;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.vantage.apps.facts.SwitchesFrames;
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.Findings;
+import io.vantage.apps.policy.NormalPort;
 import io.vantage.apps.policy.Policy;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
@@ -20,7 +20,6 @@ import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.FactPublisher;
-import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.InternalContext;
@@ -129,6 +128,9 @@ public final class Acl implements InternalApp {
     Predicate<Host> matters =
         host ->
             denied.get().stream().anyMatch(to -> to.includes(host))
+                || !UnknownReceivers.among(denied.get(), context.network().topology())
+                    .denied()
+                    .isEmpty()
                 || context.network().topology().failedLinksFrom(host.location().dpid()).stream()
                     .anyMatch(link -> link.from().equals(host.location()));
     // A further host at a denied one's port needs its own frames, and limits what lines allow
@@ -146,8 +148,7 @@ public final class Acl implements InternalApp {
                 .forEach(host -> outdated.request(host.location().dpid()));
           }
         }));
-    Facts<SwitchesFrames> forwarding = new Facts<>(context, SwitchesFrames.class);
-    policy.reconciler.dependsOn(forwarding);
+    NormalPort normalPort = new NormalPort(context, policy.reconciler, Stage.ACCESS);
     FactPublisher facts = new FactPublisher(context);
     context.intercept(new BlockedSwitches(context));
     context.configure(
@@ -167,7 +168,7 @@ public final class Acl implements InternalApp {
           // must be in place before a host sends its first packet.
           policy.reconciler.setDesired((sw, topology) ->
               everywhere || Policy.isAtEdge(context, sw, topology, port -> true)
-                  ? new AclRules(topology, sw, rules, policy, !forwarding.all().isEmpty()).all()
+                  ? new AclRules(topology, sw, rules, policy, normalPort).all()
                   : DesiredRules.NOTHING);
         });
   }

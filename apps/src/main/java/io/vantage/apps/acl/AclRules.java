@@ -2,6 +2,7 @@ package io.vantage.apps.acl;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import io.vantage.apps.policy.NormalPort;
 import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.Neighbours;
@@ -35,7 +36,7 @@ record AclRules(
     SwitchInfo sw,
     List<AccessRule> rules,
     Policy policy,
-    boolean hasForwarding) {
+    NormalPort normalPort) {
   private static final int TRACK = TableLayout.TRACKING_PRIORITY;
 
   /** The priority of the rules for packets to which the list does not apply. */
@@ -71,7 +72,7 @@ record AclRules(
           match -> all.add(pass(EXEMPT, match).purpose(DISCOVERY).build()));
     }
     if (denies() && sw.hasAppTables()) {
-      all.addAll(new ReceiverRules(topology, sw, rules, policy, hasForwarding).all());
+      all.addAll(new ReceiverRules(topology, sw, rules, policy, normalPort).all());
     }
     return DesiredRules.of(List.copyOf(all));
   }

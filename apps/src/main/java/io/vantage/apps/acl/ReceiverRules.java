@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import com.google.common.primitives.Ints;
 import io.vantage.apps.policy.Endpoint;
+import io.vantage.apps.policy.NormalPort;
 import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
@@ -51,11 +52,7 @@ record ReceiverRules(
     SwitchInfo sw,
     List<AccessRule> rules,
     Policy policy,
-    boolean hasForwarding) {
-  /** All multicast addresses, and the two broadcast addresses of IPv4. */
-  private static final List<IpPrefix> MULTICAST_AND_BROADCAST =
-      List.of(IpPrefix.parse("224.0.0.0/3"), IpPrefix.parse("0.0.0.0"), IpPrefix.parse("ff00::/8"));
-
+    NormalPort normalPort) {
   private static final int SHORTEST_SUBNET = 8;
   private static final int ABOVE_LIST = AclRules.EXEMPT + 1;
   private static final List<MatchField> FAMILIES = List.of(MatchField.IPV4, MatchField.IPV6);
@@ -88,22 +85,15 @@ record ReceiverRules(
                 .takeWhile(earlier -> earlier != rule)
                 .filter(AccessRule::allow)
                 .flatMap(AccessRule::receivers)
-                .anyMatch(allowed -> !allowed.equals(Endpoint.ANY) && !isGroup(allowed)));
-  }
-
-  private static boolean isGroup(Endpoint to) {
-    return to.prefix()
-        .filter(prefix ->
-            MULTICAST_AND_BROADCAST.stream()
-                .anyMatch(groups ->
-                    prefix.length() >= groups.length() && groups.contains(prefix.address())))
-        .isPresent();
+                .anyMatch(allowed -> !allowed.equals(Endpoint.ANY) && !allowed.isGroup()));
   }
 
   List<FlowRule> all() {
     List<FlowRule> all = new ArrayList<>(recheck());
     List<Endpoint> denied = deniedReceivers(rules);
+    UnknownReceivers unknown = UnknownReceivers.among(denied, topology);
     List<ConnectPoint> guarded = new ArrayList<>();
+    List<ConnectPoint> suspected = new ArrayList<>();
     for (ConnectPoint port : Iterables.transform(topology.portsOf(sw.id()), Port::connectPoint)) {
       boolean isEdge = isEdge(port);
       all.add(ReceiverChecks.delivery(sw.id(), port.port(), isEdge));
@@ -111,15 +101,25 @@ record ReceiverRules(
           && hostsAt(port).anyMatch(host -> denied.stream().anyMatch(to -> to.includes(host)))) {
         guarded.add(port);
       }
+      if (isEdge && unknown.mayBeAt(port)) {
+        suspected.add(port);
+      }
     }
     all.add(ReceiverChecks.delivery(sw.id(), PortNumbers.FLOOD, /* isEdge= */ false));
     if (sw.description().hardware().equals("Open vSwitch")) { // Emulated switches lack this port.
       all.add(ReceiverChecks.delivery(sw.id(), PortNumbers.NORMAL, /* isEdge= */ true));
     }
     all.add(pass(Stage.RECEIVERS, ReceiverChecks.PASS_PRIORITY, Match.ANY).build());
-    if (!guarded.isEmpty()) {
-      all.addAll(listAt(guarded));
-      exceptions(guarded, denied).forEach(rule -> all.add(rule.build()));
+    if (!guarded.isEmpty() || !suspected.isEmpty()) {
+      all.addAll(listAt(guarded, unknown));
+      Streams.concat(
+              guarded.isEmpty() ? Stream.empty() : exceptions(guarded, denied),
+              marks(suspected, unknown),
+              insteadOfNormal(guarded),
+              Neighbours.DISCOVERY.stream()
+                  .map(match -> pass(Stage.RECEIVERS, ABOVE_LIST + 4, match)))
+          .forEach(rule -> all.add(rule.build()));
+      all.addAll(guarded.isEmpty() ? List.of() : normalPort.rulesFor(sw));
     }
     return all;
   }
@@ -159,7 +159,7 @@ record ReceiverRules(
         .toList();
   }
 
-  private List<FlowRule> listAt(List<ConnectPoint> ports) {
+  private List<FlowRule> listAt(List<ConnectPoint> ports, UnknownReceivers unknown) {
     RuleList list = new RuleList(sw, Stage.RECEIVERS, policy);
     for (AccessRule rule : rules) {
       add(
@@ -169,7 +169,7 @@ record ReceiverRules(
           rule.traffic().directions().stream()
               .filter(direction ->
                   rule.allow() ? !rule.onlyReplies() : isGuardedBy(rule, direction.dst(), rules))
-              .flatMap(direction -> matchesAt(ports, direction, rule.allow()))
+              .flatMap(direction -> matchesAt(ports, unknown, direction, rule.allow()))
               .distinct()
               .toList());
     }
@@ -192,26 +192,67 @@ record ReceiverRules(
 
   /** Returns the packets that a line selects at some ports, whatever their destination is. */
   private Stream<Match> matchesAt(
-      List<ConnectPoint> ports, TrafficSelector direction, boolean allows) {
+      List<ConnectPoint> ports,
+      UnknownReceivers unknown,
+      TrafficSelector direction,
+      boolean allows) {
     Endpoint to = direction.dst();
     // An address that no host has may be the broadcast address of a subnet.
     boolean namesNoHost =
         to.prefix()
             .filter(one -> one.isHost() && topology.hostsWith(one.address()).isEmpty())
             .isPresent();
-    if (allows && (to.equals(Endpoint.ANY) || isGroup(to) || namesNoHost)) {
+    if (allows && (to.equals(Endpoint.ANY) || to.isGroup() || namesNoHost)) {
       return direction.matches(policy.hosts, /* strict= */ true).stream();
     }
     List<Match> toAnybody =
         direction
             .between(direction.src(), to.anyAddressOfSameVersion())
             .matches(policy.hosts, /* strict= */ allows);
-    return ports.stream()
-        .filter(port ->
-            allows ? hostsAt(port).allMatch(to::includes) : hostsAt(port).anyMatch(to::includes))
-        .flatMap(port ->
-            toAnybody.stream()
-                .map(match -> match.and(PolicyRegister.leavesBy(port.port()).field())));
+    Stream<MatchField> known =
+        ports.stream()
+            .filter(port ->
+                allows
+                    ? hostsAt(port).allMatch(to::includes)
+                    : hostsAt(port).anyMatch(to::includes))
+            .map(port -> PolicyRegister.leavesBy(port.port()).field());
+    return Stream.concat(known, unknown.markedFor(to).filter(any -> !allows).stream())
+        .flatMap(exit -> toAnybody.stream().map(match -> match.and(exit)));
+  }
+
+  private Stream<FlowRule.Builder> marks(List<ConnectPoint> suspected, UnknownReceivers unknown) {
+    Action again = new Action.Resubmit(sw.table(Stage.RECEIVERS));
+    return Stream.concat(
+        suspected.stream()
+            .map(port ->
+                rule(
+                        Stage.RECEIVERS,
+                        ABOVE_LIST + 3,
+                        UnknownReceivers.unmarked(port).and(MULTICAST))
+                    .actions(
+                        Stream.concat(unknown.marks(port).stream(), Stream.of(again)).toList())),
+        UnknownReceivers.dhcp()
+            .filter(any -> !suspected.isEmpty())
+            .map(match -> pass(Stage.RECEIVERS, ABOVE_LIST + 4, match)));
+  }
+
+  /**
+   * The switch's own flooding cannot leave out a port. It may keep the frames that are not IP, and,
+   * if no denied host is known here, those for single hosts.
+   */
+  private Stream<FlowRule.Builder> insteadOfNormal(List<ConnectPoint> guarded) {
+    Match normal = Match.of(PolicyRegister.leavesBy(PortNumbers.NORMAL).field());
+    if (guarded.isEmpty()) {
+      return FAMILIES.stream()
+          .map(family ->
+              rule(Stage.RECEIVERS, ABOVE_LIST, normal.and(family, MULTICAST))
+                  .output(PortNumbers.FLOOD));
+    }
+    // The controller learns from ARP, so that it need not flood the first packet.
+    return (normalPort.isInSwitches() ? FAMILIES.stream().map(normal::and) : Stream.of(normal))
+        .map(match ->
+            rule(Stage.RECEIVERS, ABOVE_LIST, match)
+                .actions(new Action.Resubmit(sw.table(Stage.SOURCES))));
   }
 
   private Stream<FlowRule.Builder> exceptions(List<ConnectPoint> guarded, List<Endpoint> denied) {
@@ -232,8 +273,7 @@ record ReceiverRules(
         denied.stream()
             .filter(to -> !to.isHost())
             .flatMap(to -> to.prefix().stream())
-            .flatMap(
-                prefix -> Stream.concat(MULTICAST_AND_BROADCAST.stream(), broadcastsAround(prefix)))
+            .flatMap(prefix -> Stream.concat(Endpoint.GROUPS.stream(), broadcastsAround(prefix)))
             .distinct()
             .map(to ->
                 rule(
@@ -245,22 +285,7 @@ record ReceiverRules(
                             PolicyRegister.has(Flag.BROADCAST, false).field()))
                     .actions(
                         Flag.BROADCAST.set(true), new Action.Resubmit(sw.table(Stage.RECEIVERS))));
-    // The switch's own flooding cannot leave out a port, so the app "forwarding" does its work.
-
-    MatchField normal = PolicyRegister.leavesBy(PortNumbers.NORMAL).field();
-    Stream<FlowRule.Builder> floodsOfNormal =
-        FAMILIES.stream()
-            .map(family ->
-                hasForwarding
-                    ? rule(Stage.RECEIVERS, ABOVE_LIST, Match.of(family, normal))
-                        .actions(new Action.Resubmit(sw.table(Stage.SOURCES)))
-                    : rule(Stage.RECEIVERS, ABOVE_LIST, Match.of(family, MULTICAST, normal))
-                        .output(PortNumbers.FLOOD));
-    return Streams.concat(
-        toTheirReceiver,
-        broadcasts,
-        floodsOfNormal,
-        Neighbours.DISCOVERY.stream().map(match -> pass(Stage.RECEIVERS, ABOVE_LIST + 3, match)));
+    return Stream.concat(toTheirReceiver, broadcasts);
   }
 
   /** Returns the broadcast addresses of the IPv4 subnets that may contain a prefix. */

@@ -1,9 +1,13 @@
 package io.vantage.apps.learningswitch;
 
 import com.google.auto.service.AutoService;
+import io.vantage.apps.support.MacLearner;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.Match;
 import io.vantage.northbound.App;
 import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.PacketKind;
 
 /**
  * Acts as a classic learning switch. It learns the port of each MAC address on each switch,
@@ -31,6 +35,7 @@ public final class LearningSwitch implements InternalApp {
 
   @Override
   public void start(InternalContext context) {
-    new MacLearner(context).start();
+    context.onPacketIn(
+        PacketKind.ORDINARY, new MacLearner(context, Stage.FORWARDING, Match.ANY)::handle);
   }
 }

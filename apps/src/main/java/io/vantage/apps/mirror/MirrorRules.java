@@ -71,7 +71,10 @@ final class MirrorRules {
   /** Returns the paths over the switches that can carry copies. */
   private static Paths transitPaths(Topology topology) {
     Predicate<ConnectPoint> hasMirrorTable =
-        end -> topology.switches().get(end.dpid()).hasOvsExtensions();
+        end ->
+            Optional.ofNullable(topology.switches().get(end.dpid()))
+                .filter(SwitchInfo::hasOvsExtensions)
+                .isPresent();
     Topology usable =
         topology.filterLinks(
             link -> hasMirrorTable.test(link.from()) && hasMirrorTable.test(link.to()));

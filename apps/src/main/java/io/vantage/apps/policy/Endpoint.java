@@ -30,6 +30,10 @@ import java.util.stream.Stream;
 public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, boolean isHost) {
   public static final Endpoint ANY = new Endpoint(Optional.empty(), Optional.empty(), false);
 
+  /** All multicast addresses, and the two broadcast addresses of IPv4. */
+  public static final List<IpPrefix> GROUPS =
+      List.of(IpPrefix.parse("224.0.0.0/3"), IpPrefix.parse("0.0.0.0"), IpPrefix.parse("ff00::/8"));
+
   private static final Pattern MAC = Pattern.compile("(\\p{XDigit}{1,2}[:-]){5}\\p{XDigit}{1,2}");
 
   /** Returns the endpoint for exactly these addresses. */
@@ -101,6 +105,11 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
     return equals(ANY)
         || mac.equals(Optional.of(host.mac()))
         || prefix.filter(some -> host.addresses().stream().anyMatch(some::contains)).isPresent();
+  }
+
+  /** Returns whether this endpoint has only multicast or broadcast addresses. */
+  public boolean isGroup() {
+    return GROUPS.stream().anyMatch(groups -> of(groups).covers(this));
   }
 
   /** Returns the endpoint for all addresses of the families that this one can match. */

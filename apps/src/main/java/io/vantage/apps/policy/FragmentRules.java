@@ -74,6 +74,10 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
   private static final Set<Field> ICMP_FIELDS =
       Set.of(Field.ICMPV4_TYPE, Field.ICMPV4_CODE, Field.ICMPV6_TYPE, Field.ICMPV6_CODE);
 
+  /** Hosts ignore neighbour discovery that comes in fragments (RFC 6980). */
+  private static final Set<Field> DISCOVERY_FIELDS =
+      Set.of(Field.IPV6_ND_TARGET, Field.IPV6_ND_SLL, Field.IPV6_ND_TLL);
+
   private static final Set<Field> FIELDS_WITHOUT_LABEL =
       Set.of(Field.SCTP_SRC, Field.SCTP_DST, Field.TCP_FLAGS);
 
@@ -111,6 +115,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
   private static boolean isLabelled(FlowRule rule) {
     return needsFragmentRule(rule.match())
         || (hasAnyField(rule.match(), ICMP_FIELDS)
+            && !hasAnyField(rule.match(), DISCOVERY_FIELDS)
             && (RuleList.isPolicyRule(rule) || isPlainDrop(rule)));
   }
 

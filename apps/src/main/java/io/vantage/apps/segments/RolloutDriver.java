@@ -1,9 +1,11 @@
 package io.vantage.apps.segments;
 
 import io.vantage.apps.facts.VlanChange;
+import io.vantage.apps.policy.NormalPort;
 import io.vantage.apps.segments.RolloutStore.Progress;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.Stage;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
@@ -15,6 +17,7 @@ import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.RuleReconciler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +41,7 @@ final class RolloutDriver {
   private final SegmentGuard guard;
   private final InternalContext context;
   private final RuleReconciler reconciler;
+  private final NormalPort normalPort;
   private final RolloutStore store;
   private final FactPublisher facts;
   private final Facts<VlanChange> announced;
@@ -54,6 +58,7 @@ final class RolloutDriver {
     announced = new Facts<>(context, VlanChange.class);
     reconciler =
         RuleReconciler.onLeader(context).dependsOn(Input.TOPOLOGY, Input.EGRESS, announced);
+    normalPort = new NormalPort(context, reconciler, Stage.SEGMENTS);
     store = new RolloutStore(context);
   }
 
@@ -164,8 +169,11 @@ final class RolloutDriver {
       SwitchInfo sw, Topology topology, DesiredPhase currentPhase, boolean isEnabled) {
     NetworkView view = context.network();
     if (isEnabled) {
-      return new SegmentRules(sw, guard.resolve(currentPhase, topology))
-          .desiredRules(context, topology);
+      return DesiredRules.union(
+          List.of(
+              new SegmentRules(sw, guard.resolve(currentPhase, topology))
+                  .desiredRules(context, topology),
+              DesiredRules.of(normalPort.rulesFor(sw))));
     }
     return view.groups(sw.id()).stream()
             .anyMatch(entry -> entry.group().owner().equals(Segments.NAME))

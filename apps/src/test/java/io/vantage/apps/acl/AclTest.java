@@ -342,7 +342,7 @@ class AclTest {
     configure("edge", lines.toArray(String[]::new));
     fabric.advance(Duration.ofSeconds(10));
 
-    assertThat(touched).as("one rule moved and one added, in each of two tables").hasSize(6);
+    assertThat(touched).as("one rule moved in three tables, and one added in two").hasSize(8);
   }
 
   @Test

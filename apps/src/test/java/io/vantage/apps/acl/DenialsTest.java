@@ -105,6 +105,22 @@ class DenialsTest {
     assertThat(other.count("udp")).isEqualTo(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"deny dst=h9", "deny dst=10.0.0.8/29", "deny dst=00:00:00:00:00:09"})
+  void shouldKeepBroadcastsFromADeniedHostThatHasNeverSpoken(String line) {
+    build(new Forwarding(), line);
+    fabric.addSwitch(4, 2);
+    fabric.connect(Fabric.at(3, 2), Fabric.at(4, 1));
+    FakeHost silent = fabric.addHost(9, Fabric.at(4, 2));
+    fabric.awaitSpanningTree();
+    fabric.advance(Duration.ofSeconds(3));
+
+    broadcast(7);
+
+    assertThat(silent.count("udp")).isZero();
+    assertThat(other.count("udp")).isEqualTo(1);
+  }
+
   private void addRule(int dpid, String text) {
     FlowRule rule = RuleText.parse(new DatapathId(dpid), text).owner("user").build();
     fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
@@ -150,6 +166,7 @@ class DenialsTest {
       })
   void shouldApplyADropRuleOfAUserToTheFirstFragment(String match, int protocol, int arrivals) {
     build(new Forwarding());
+    addRule(1, "icmp6,icmpv6_type=135,nd_target=fd00::1,actions=drop");
     addRule(1, match + ",actions=drop");
     ByteBuffer packet = Frames.ipv4(protocol, sender.address(), denied.address(), 2000);
     packet.putShort((short) 2048).putShort((short) 2048).putLong(0).putShort((short) 0x5002);

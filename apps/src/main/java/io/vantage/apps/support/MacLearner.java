@@ -1,6 +1,5 @@
-package io.vantage.apps.learningswitch;
+package io.vantage.apps.support;
 
-import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
@@ -13,13 +12,13 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.SharedPorts;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.MacTable;
-import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Path;
 import java.time.Duration;
@@ -30,10 +29,10 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs the {@link LearningSwitch} app on one replica. It handles each packet-in on the event loop
- * of the switch that sent it, without a lock.
+ * Acts as a learning switch with ephemeral rules. It handles each packet-in on the event loop of
+ * the switch that sent it, without a lock.
  */
-final class MacLearner {
+public final class MacLearner {
   private static final int IDLE_TIMEOUT_SECONDS = 10;
 
   /**
@@ -61,6 +60,8 @@ final class MacLearner {
   private final AtomicInteger generation = new AtomicInteger();
 
   private final InternalContext context;
+  private final Stage stage;
+  private final Match condition;
   private final CoalescingTask flushTask;
 
   /**
@@ -73,12 +74,17 @@ final class MacLearner {
   private record SwitchTable(
       Switch sw, int topologyVersion, int generation, MacTable ports, OptionalInt table) {}
 
-  MacLearner(InternalContext context) {
+  /**
+   * Starts to follow the network.
+   *
+   * @param stage the table for the rules
+   * @param condition what each rule requires besides the addresses
+   */
+  public MacLearner(InternalContext context, Stage stage, Match condition) {
     this.context = context;
+    this.stage = stage;
+    this.condition = condition;
     flushTask = new CoalescingTask(context, FLUSH_DELAY, this::flushAllRules);
-  }
-
-  void start() {
     context.onEvent((partition, index, event) -> {
       // Switch events count too, because a disconnected switch leaves the spanning tree
       // although its links stay.
@@ -90,7 +96,6 @@ final class MacLearner {
       }
     });
     context.every(Duration.ofSeconds(HARD_TIMEOUT_SECONDS), generation::incrementAndGet);
-    context.onPacketIn(PacketKind.ORDINARY, this::handle);
     // The rules of an earlier instance of the app may use links that have changed since.
     flushTask.request();
   }
@@ -110,7 +115,8 @@ final class MacLearner {
     }
   }
 
-  private boolean handle(PacketIn packet, Switch from) {
+  /** Forwards a packet, and returns true. */
+  public boolean handle(PacketIn packet, Switch from) {
     byte[] frame = packet.data();
     long dst = EthernetHeader.dst(frame);
     long src = EthernetHeader.src(frame);
@@ -218,7 +224,7 @@ final class MacLearner {
 
   private OptionalInt forwardingTableOf(DatapathId id) {
     SwitchInfo sw = context.network().topology().switches().get(id);
-    return sw == null ? OptionalInt.empty() : OptionalInt.of(sw.table(Stage.FORWARDING));
+    return sw == null ? OptionalInt.empty() : OptionalInt.of(sw.table(stage));
   }
 
   private FlowRule rule(PacketIn packet, int table, List<Action> output) {
@@ -227,17 +233,18 @@ final class MacLearner {
         .table(table)
         .priority(TableLayout.FORWARDING_PRIORITY)
         .match(
-            Field.IN_PORT.is(packet.inPort()),
-            Field.ETH_DST.is(new MacAddress(EthernetHeader.dst(frame))),
-            Field.ETH_SRC.is(new MacAddress(EthernetHeader.src(frame))),
-            EthernetHeader.hasPriorityTag(frame)
-                ? MatchField.PRIORITY_TAGGED
-                : Field.VLAN_VID.is(EthernetHeader.vlan(frame)))
+            condition.and(
+                Field.IN_PORT.is(packet.inPort()),
+                Field.ETH_DST.is(new MacAddress(EthernetHeader.dst(frame))),
+                Field.ETH_SRC.is(new MacAddress(EthernetHeader.src(frame))),
+                EthernetHeader.hasPriorityTag(frame)
+                    ? MatchField.PRIORITY_TAGGED
+                    : Field.VLAN_VID.is(EthernetHeader.vlan(frame))))
         .actions(output)
         .cookie(COOKIE_BIT | EthernetHeader.dst(frame))
         .idleTimeoutSeconds(IDLE_TIMEOUT_SECONDS)
         .hardTimeoutSeconds(HARD_TIMEOUT_SECONDS)
-        .owner(LearningSwitch.NAME)
+        .owner(context.name())
         .build();
   }
 }
