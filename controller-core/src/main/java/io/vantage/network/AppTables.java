@@ -166,8 +166,8 @@ public final class AppTables {
   private static boolean hasRules(NetworkView view, int table) {
     return view.assignments().keySet().stream()
         .anyMatch(dpid ->
-            !view.flows(dpid, entry -> entry.rule().table() == table && !entry.rule().isTableMiss())
-                .isEmpty());
+            view.rules(dpid).inTable(table).stream()
+                .anyMatch(entry -> !entry.rule().isTableMiss()));
   }
 
   /** Returns whether an app means its own table by this number. */

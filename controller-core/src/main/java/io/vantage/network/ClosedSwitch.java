@@ -53,6 +53,11 @@ public final class ClosedSwitch {
         .toList();
   }
 
+  /** Returns whether some rules may include one that closes their switch. */
+  public static boolean mayClose(RuleIndex.Part part) {
+    return part.table() == 0 && Egress.BUILT_IN.contains(part.owner());
+  }
+
   /** Returns whether a rule rejects all packets of its switch. */
   public static boolean isClosedBy(FlowRule rule) {
     return rule.table() == 0

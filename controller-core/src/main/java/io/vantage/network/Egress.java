@@ -68,7 +68,7 @@ public record Egress(
       new Egress(0, ImmutableSortedSet.of(), ReceiverChecks.NONE, Set.of(), Composition.NONE);
 
   /** The owners whose rules make up the pipeline itself. */
-  private static final Set<String> BUILT_IN =
+  static final Set<String> BUILT_IN =
       Set.of(
           StateKey.CORE,
           "acl",

@@ -35,16 +35,26 @@ public interface NetworkView {
     return flows(dpid, any -> true);
   }
 
-  /**
-   * Returns the rules that pass a filter, in the same order. This is much faster than filtering the
-   * sorted list.
-   */
-  List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> filter);
+  /** Returns the rules that pass a filter, in the same order. */
+  default List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> filter) {
+    return rules(dpid).all().stream().filter(filter).toList();
+  }
 
   /** Returns the number of {@link #flows}, in constant time. */
-  int flowCount(DatapathId dpid);
+  default int flowCount(DatapathId dpid) {
+    return rules(dpid).size();
+  }
 
-  Optional<FlowEntry> flow(FlowKey key);
+  default Optional<FlowEntry> flow(FlowKey key) {
+    return rules(key.dpid()).get(key);
+  }
+
+  /**
+   * Returns the desired rules of a switch with their indexes, in constant time.
+   *
+   * @hidden
+   */
+  RuleIndex rules(DatapathId dpid);
 
   List<GroupEntry> groups(DatapathId dpid);
 

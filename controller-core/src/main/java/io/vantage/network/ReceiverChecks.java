@@ -65,11 +65,11 @@ public record ReceiverChecks(Set<Integer> edges, Set<Integer> links, List<Intege
     }
     Set<Integer> edges = new HashSet<>();
     Set<Integer> links = new HashSet<>();
-    for (FlowEntry entry :
-        view.flows(
-            dpid, each -> isDelivery(each.rule()) && each.state() != FlowState.PENDING_REMOVE)) {
-      PolicyRegister.portOf(entry.rule().match())
-          .ifPresent(entry.rule().priority() == TO_EDGE ? edges::add : links::add);
+    for (FlowEntry entry : view.rules(dpid).inTable(TableLayout.EGRESS_TABLE)) {
+      if (isDelivery(entry.rule()) && entry.state() != FlowState.PENDING_REMOVE) {
+        PolicyRegister.portOf(entry.rule().match())
+            .ifPresent(entry.rule().priority() == TO_EDGE ? edges::add : links::add);
+      }
     }
     return edges.isEmpty()
         ? NONE

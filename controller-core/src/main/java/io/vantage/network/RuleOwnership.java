@@ -9,6 +9,8 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.RuleText;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Keeps the apps of users from replacing, removing or hiding each other's rules. */
@@ -16,27 +18,47 @@ public final class RuleOwnership {
   private RuleOwnership() {}
 
   /**
-   * Checks that an app may add a rule.
+   * Checks that apps may add rules.
    *
-   * @param stored the rules of its switch
+   * @param stored the rules of their switch
    * @param apps the names of the users' apps
-   * @throws CommandRejectedException if it would replace a rule of another owner, or if it shares
+   * @throws CommandRejectedException if one would replace a rule of another owner, or if it shares
    *     its table and some of its packets with a rule of another app
    */
-  public static void requireFree(
-      FlowRule rule, Map<FlowKey, FlowEntry> stored, Collection<String> apps) {
-    if (!AppStage.isOwn(rule.table()) && apps.stream().anyMatch(app -> !app.equals(rule.owner()))) {
-      stored.values().stream()
-          .filter(entry ->
-              entry.state() != FlowState.PENDING_REMOVE
-                  && apps.contains(entry.rule().owner())
-                  && clash(rule, entry.rule()))
-          .min(Comparator.comparingLong(FlowEntry::revision))
-          .ifPresent(other -> {
-            throw new CommandRejectedException(explainClash(rule, other.rule()));
-          });
+  public static void requireFree(List<FlowRule> rules, RuleIndex stored, Collection<String> apps) {
+    record Kind(int table, String owner, boolean drops) {}
+    Map<Kind, OverlapSearch> rivals = new HashMap<>();
+    for (FlowRule rule : rules) {
+      if (!AppStage.isOwn(rule.table())) {
+        rivals
+            .computeIfAbsent(
+                new Kind(rule.table(), rule.owner(), rule.drops()),
+                _ -> rivalsOf(rule, stored, apps))
+            .overlapping(rule.match())
+            .min(Comparator.comparingLong(FlowEntry::revision))
+            .ifPresent(other -> {
+              throw new CommandRejectedException(explainClash(rule, other.rule()));
+            });
+      }
+      requireFreeKey(rule, stored);
     }
-    FlowEntry old = stored.get(rule.key());
+  }
+
+  private static OverlapSearch rivalsOf(FlowRule rule, RuleIndex stored, Collection<String> apps) {
+    return new OverlapSearch(
+        stored
+            .select(part ->
+                part.table() == rule.table()
+                    && !part.owner().equals(rule.owner())
+                    && apps.contains(part.owner()))
+            .stream()
+            .filter(
+                entry -> entry.state() != FlowState.PENDING_REMOVE && areRivals(rule, entry.rule()))
+            .toList());
+  }
+
+  private static void requireFreeKey(FlowRule rule, RuleIndex stored) {
+    FlowEntry old = stored.get(rule.key()).orElse(null);
     if (old != null
         && old.state() != FlowState.PENDING_REMOVE
         && !old.rule().owner().equals(rule.owner())
@@ -49,10 +71,13 @@ public final class RuleOwnership {
 
   /** Returns whether one of two apps' rules would keep packets from the other. */
   public static boolean clash(FlowRule one, FlowRule other) {
+    return areRivals(one, other) && one.match().overlaps(other.match());
+  }
+
+  private static boolean areRivals(FlowRule one, FlowRule other) {
     return one.table() == other.table()
         && !one.owner().equals(other.owner())
-        && !(one.drops() && other.drops())
-        && one.match().overlaps(other.match());
+        && !(one.drops() && other.drops());
   }
 
   public static String explainClash(FlowRule added, FlowRule other) {

@@ -18,6 +18,7 @@ import io.vantage.model.rule.Purpose;
 import io.vantage.network.PolicyRegister.Flag;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,13 +71,19 @@ public record UserTables(DatapathId dpid, Mode mode) {
   }
 
   public static UserTables of(NetworkView view, DatapathId dpid) {
-    List<FlowEntry> policies = view.flows(dpid, entry -> isOfPolicy(entry.rule()));
+    RuleIndex rules = view.rules(dpid);
+    Collection<FlowEntry> policies =
+        rules.select(part -> part.table() <= LAST && POLICIES.contains(part.owner()));
     SwitchInfo sw = policies.isEmpty() ? null : view.topology().switches().get(dpid);
     Mode mode;
     if (sw == null) {
       mode = Mode.UNCHANGED;
     } else if (sw.hasAppTables()) {
-      mode = view.flows(dpid, entry -> isOfUser(entry.rule())).isEmpty() ? Mode.READY : Mode.MOVED;
+      mode =
+          rules.select(part -> part.table() <= LAST && !POLICIES.contains(part.owner())).stream()
+                  .anyMatch(entry -> isOfUser(entry.rule()))
+              ? Mode.MOVED
+              : Mode.READY;
     } else {
       mode =
           policies.stream().anyMatch(entry -> ClosedSwitch.isClosedBy(entry.rule()))

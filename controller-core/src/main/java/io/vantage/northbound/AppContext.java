@@ -205,7 +205,7 @@ public interface AppContext {
 
   /** Returns the rules that this app has added to a switch, each with its state. */
   default List<FlowEntry> ownFlows(DatapathId dpid) {
-    return network().flows(dpid, entry -> entry.rule().owner().equals(name()));
+    return List.copyOf(network().rules(dpid).ownedBy(name()));
   }
 
   /**

@@ -84,10 +84,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
     return rulesOn(view, dpid, any -> true);
   }
 
-  /**
-   * Returns the rules of a switch that pass the filter, except those that are being removed. This
-   * is much faster than filtering the stream of all rules.
-   */
+  /** Returns the rules of a switch that pass the filter, except those that are being removed. */
   public static Stream<FlowRule> rulesOn(
       NetworkView view, DatapathId dpid, Predicate<FlowRule> filter) {
     return view
@@ -100,7 +97,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
   /** Returns the entries of an app's rules, meters and groups on a switch, in any state. */
   public static Stream<DesiredEntry> entries(NetworkView view, DatapathId dpid, String owner) {
     return Stream.<Stream<? extends DesiredEntry>>of(
-            view.flows(dpid, entry -> entry.rule().owner().equals(owner)).stream(),
+            view.rules(dpid).ownedBy(owner).stream(),
             view.meters(dpid).stream().filter(entry -> entry.meter().owner().equals(owner)),
             view.groups(dpid).stream().filter(entry -> entry.group().owner().equals(owner)))
         .flatMap(Function.identity());

@@ -50,13 +50,19 @@ public record OwnRules(InternalContext context) {
 
   /** Returns some of these rules, by table and descending priority. */
   public Stream<FlowRule> on(DatapathId dpid, Predicate<FlowRule> filter) {
-    return DesiredRules.rulesOn(
-        context.network(), dpid, rule -> filter.test(rule) && rule.owner().equals(context.name()));
+    return all(dpid)
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
+        .map(FlowEntry::rule)
+        .filter(filter);
   }
 
   /** Returns some of the app's rules on a switch, in any state. */
   public List<FlowEntry> entries(DatapathId dpid, Predicate<FlowEntry> filter) {
-    return context.network().flows(dpid, entry -> filter.test(entry) && isOwn(entry));
+    return all(dpid).filter(filter).toList();
+  }
+
+  private Stream<FlowEntry> all(DatapathId dpid) {
+    return context.network().rules(dpid).ownedBy(context.name()).stream();
   }
 
   /** Returns the app's rule that an event is about. */

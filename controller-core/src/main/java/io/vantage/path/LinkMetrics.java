@@ -8,6 +8,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.model.Port;
 import io.vantage.network.LinkMeasurement;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import java.time.Duration;
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
 public final class LinkMetrics {
   public static final long MAX_WEIGHT = 1_000_000;
 
+  private static final String KEY_PREFIX = "link.";
+  private static final String BANDWIDTH_PREFIX = "bandwidth-kbps.";
   private static final Duration UNMEASURED_LATENCY = Duration.ofMillis(1);
   private static final long MAX_LATENCY_MICROS = 60_000_000;
   private static final long UNKNOWN_CAPACITY_KBPS = 10_000_000;
@@ -41,6 +44,16 @@ public final class LinkMetrics {
 
   private final Map<ConnectPoint, Long> currentLoads = new ConcurrentHashMap<>();
 
+  /**
+   * Returns whether an event changes a setting of a link or port.
+   *
+   * @hidden
+   */
+  public static boolean isConfiguredBy(NetworkEvent event) {
+    return event instanceof NetworkEvent.ConfigurationChanged changed
+        && (changed.key().startsWith(KEY_PREFIX) || changed.key().startsWith(BANDWIDTH_PREFIX));
+  }
+
   /** What a user can set for both directions of a link. */
   public enum Setting {
     WEIGHT,
@@ -52,7 +65,7 @@ public final class LinkMetrics {
      */
     public String key(Link link) {
       ConnectPoint first = link.from().compareTo(link.to()) < 0 ? link.from() : link.to();
-      return "link."
+      return KEY_PREFIX
           + first.dpid()
           + "."
           + Integer.toUnsignedString(first.port())
@@ -131,7 +144,7 @@ public final class LinkMetrics {
   }
 
   private Optional<Long> declaredKbps(ConnectPoint port) {
-    String key = "bandwidth-kbps." + port.dpid() + "." + Integer.toUnsignedString(port.port());
+    String key = BANDWIDTH_PREFIX + port.dpid() + "." + Integer.toUnsignedString(port.port());
     return Optional.ofNullable(configuration.get(key))
         .map(Longs::tryParse)
         .filter(kbps -> kbps > 0);

@@ -135,7 +135,8 @@ public final class Convergence {
     if (switches.active(dpid).isEmpty()) {
       return Optional.of("switch " + dpid + " has no master");
     }
-    if (!GatewayMode.isOn(view) && !view.flows(dpid, FlowEntry::isPending).isEmpty()) {
+    if (!GatewayMode.isOn(view)
+        && view.rules(dpid).notAdded().stream().anyMatch(FlowEntry::isPending)) {
       return Optional.of("switch " + dpid + " has not confirmed all rules");
     }
     return view.topology().portsOf(dpid).stream()

@@ -40,6 +40,7 @@ import io.vantage.path.Paths;
 import io.vantage.runtime.apps.AppFailedException;
 import io.vantage.runtime.apps.AppSettingsReader;
 import io.vantage.runtime.apps.Apps;
+import io.vantage.runtime.apps.Composer;
 import io.vantage.runtime.apps.FailClosed;
 import io.vantage.runtime.apps.MemoryGuard;
 import io.vantage.runtime.apps.PausedPackets;
@@ -374,7 +375,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     if (before != null) {
       before.retire();
     }
-    if (!view.flows(channel.dpid(), entry -> Composition.mayPause(entry.rule())).isEmpty()) {
+    if (view.rules(channel.dpid()).ownedBy(Composer.OWNER).stream()
+        .anyMatch(entry -> Composition.mayPause(entry.rule()))) {
       channel.requestContinuations();
     }
     handle.egressChanged();

@@ -5,6 +5,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
@@ -51,8 +52,9 @@ record SouthboundConnections(
   }
 
   @Override
-  public CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh) {
-    return counters.rules(dpid, fresh);
+  public CompletableFuture<Counters<FlowCounters>> rules(
+      DatapathId dpid, List<FlowKey> only, boolean fresh) {
+    return counters.rules(dpid, only, fresh);
   }
 
   @Override

@@ -80,7 +80,7 @@ final class SnapshotReader implements Input {
     app.onEvent((partition, index, event) -> {
       boolean changesMetrics =
           LinkMeasurement.isChangedBy(event)
-              || event instanceof NetworkEvent.ConfigurationChanged
+              || LinkMetrics.isConfiguredBy(event)
               || event instanceof NetworkEvent.PartitionRestored;
       if (changesMetrics) {
         metrics = new Object();

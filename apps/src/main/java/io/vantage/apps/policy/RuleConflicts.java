@@ -1,7 +1,6 @@
 package io.vantage.apps.policy;
 
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
@@ -12,9 +11,10 @@ import io.vantage.network.ClosedSwitch;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
+import io.vantage.network.RuleIndex.Part;
 import io.vantage.network.topology.Topology;
+import java.util.Collection;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds rules that conflict with other rules or with the policies. Thread-safe. */
@@ -35,14 +35,16 @@ public record RuleConflicts(NetworkView view) {
         added.stream()
             .map(FlowRule::dpid)
             .distinct()
-            .flatMap(dpid -> inForce(dpid, ClosedSwitch::isClosedBy))
+            .flatMap(dpid -> inForce(view.rules(dpid).select(ClosedSwitch::mayClose)))
+            .filter(ClosedSwitch::isClosedBy)
             .map(closing -> "has no effect, because " + closing.purpose().text());
     Stream<String> shadowed =
         added.stream()
             .limit(MAX_CHECKED)
             .filter(rule -> rule.owner().equals(typist))
             .flatMap(rule ->
-                inForce(rule.dpid(), other -> shadows(other, rule))
+                inForce(view.rules(rule.dpid()).select(new Part(rule.table(), typist)::equals))
+                    .filter(other -> shadows(other, rule))
                     .limit(1)
                     .map(other -> shadowWarning(rule, other)));
     return Stream.concat(blocked, shadowed.limit(MAX_WARNINGS)).toList();
@@ -75,21 +77,14 @@ public record RuleConflicts(NetworkView view) {
         .formatted(RuleText.text(rule), rule.owner(), rule.dpid());
   }
 
-  private Stream<FlowRule> inForce(DatapathId dpid, Predicate<FlowRule> filter) {
-    return view
-        .flows(
-            dpid,
-            entry ->
-                (entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD)
-                    && filter.test(entry.rule()))
-        .stream()
+  private static Stream<FlowRule> inForce(Collection<FlowEntry> entries) {
+    return entries.stream()
+        .filter(entry -> entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD)
         .map(FlowEntry::rule);
   }
 
   private static boolean shadows(FlowRule other, FlowRule rule) {
-    return other.owner().equals(rule.owner())
-        && other.table() == rule.table()
-        && other.priority() >= rule.priority()
+    return other.priority() >= rule.priority()
         && other.match().covers(rule.match())
         && !other.key().equals(rule.key())
         && !(other.actions().equals(rule.actions()) && other.gotoTable().equals(rule.gotoTable()));

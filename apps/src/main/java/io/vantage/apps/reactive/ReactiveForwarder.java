@@ -150,7 +150,7 @@ final class ReactiveForwarder {
   private static boolean mayChangePaths(NetworkEvent event) {
     return event instanceof NetworkEvent.HostChanged host
         ? host.change() == NetworkEvent.Change.REMOVED
-            || !host.before().equals(host.host().location())
+            || !host.before().location().equals(host.host().location())
         : CoalescingTask.isTopologyChange(event);
   }
 

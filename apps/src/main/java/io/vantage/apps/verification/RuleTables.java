@@ -54,7 +54,7 @@ final class RuleTables {
             .apply(egress)
             .sorted(Comparator.comparingInt(FlowRule::priority).reversed())
             .collect(Collectors.groupingBy(FlowRule::table));
-    this.refused = view.flows(dpid, entry -> entry.state() == FlowState.FAILED);
+    this.refused = List.copyOf(view.rules(dpid).select(any -> true, FlowState.FAILED));
   }
 
   boolean isEmpty() {

@@ -139,6 +139,17 @@ class DenialsTest {
     assertThat(other.count("udp")).isEqualTo(1);
   }
 
+  @Test
+  void shouldRunAnActionSetOnceAlthoughItsOutputsVisitTheConnectionTracker() {
+    build(new Forwarding(), "allow reply", "deny dst=h2");
+    addRule(2, "udp,actions=write_actions(all)");
+
+    sendUdp(other.mac(), "10.0.0.3", 7, 8);
+
+    assertThat(denied.count("udp")).isZero();
+    assertThat(other.count("udp")).isEqualTo(1);
+  }
+
   @ParameterizedTest
   @CsvSource({"1,allow proto=tcp", "2,allow proto=tcp", "1,allow reply", "2,allow reply"})
   void shouldCheckTheDestinationThatARuleHasWritten(int dpid, String first) {

@@ -144,7 +144,9 @@ public final class Pipeline {
     finishPause();
     // Open vSwitch 3.1 skips the action set after an exit, although its manual says otherwise.
     if (!actionSet.isEmpty() && !hasExited) {
-      execute(ActionSet.inOrder(actionSet));
+      List<Action> ordered = ActionSet.inOrder(actionSet);
+      actionSet = List.of(); // A copy for the connection tracker must not run the set again.
+      execute(ordered);
       finishPause();
     }
   }

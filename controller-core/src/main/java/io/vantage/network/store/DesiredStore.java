@@ -14,10 +14,11 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.MeterEntry;
+import io.vantage.network.EntryTable;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkEvent.Change;
-import java.util.ArrayList;
+import io.vantage.network.RuleIndex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,65 +26,67 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Stores the desired flow rules, groups or meters of the switches in one partition. Every change of
  * a desired value gets a new revision from the partition's counter. A {@link Report} from the
  * switch's master changes an entry's state only if the entry still has the reported revision.
  *
- * <p>Only the apply thread writes. A reader sees each entry atomically, but several entries may be
- * from different moments.
+ * <p>Only the apply thread writes. It publishes a switch's next table when it has applied the whole
+ * command, so no reader sees half of one.
  *
  * @param <K> the key of an entry on its switch
  * @param <V> the desired value
  * @param <E> the value with its state
+ * @param <T> the table of one switch
  */
-final class DesiredStore<K, V, E extends DesiredEntry> {
-  final Kind<K, V, E> kind;
+final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E, T>> {
+  final Kind<K, V, E, T> kind;
   private final PartitionState partition;
-  private final ConcurrentHashMap<DatapathId, ConcurrentHashMap<K, E>> entries =
-      new ConcurrentHashMap<>();
+  private final Map<DatapathId, T> tables = new ConcurrentHashMap<>();
 
-  DesiredStore(Kind<K, V, E> kind, PartitionState partition) {
+  DesiredStore(Kind<K, V, E, T> kind, PartitionState partition) {
     this.kind = kind;
     this.partition = partition;
   }
 
-  /** The functions that build, read and order the entries of one kind. */
-  record Kind<K, V, E extends DesiredEntry>(
+  /** The functions that build and read the entries of one kind. */
+  record Kind<K, V, E extends DesiredEntry, T>(
       String name,
       Function<V, DatapathId> dpid,
       Function<V, K> key,
       EntryFactory<V, E> entry,
       Function<E, V> value,
-      Comparator<E> order,
+      T empty,
       BiFunction<Change, E, NetworkEvent> event) {
-    static final Kind<FlowKey, FlowRule, FlowEntry> FLOWS =
+
+    static final Kind<FlowKey, FlowRule, FlowEntry, RuleIndex> FLOWS =
         new Kind<>(
             "flow rule",
             FlowRule::dpid,
             FlowRule::key,
             FlowEntry::new,
             FlowEntry::rule,
-            Comparator.comparingLong(FlowEntry::revision),
+            RuleIndex.EMPTY,
             NetworkEvent.FlowChanged::new);
-    static final Kind<Integer, Group, GroupEntry> GROUPS =
+    static final Kind<Integer, Group, GroupEntry, NumberedTable<GroupEntry>> GROUPS =
         new Kind<>(
             "group",
             Group::dpid,
             Group::id,
             GroupEntry::new,
             GroupEntry::group,
-            (a, b) -> Integer.compareUnsigned(a.group().id(), b.group().id()),
+            NumberedTable.empty(),
             NetworkEvent.GroupChanged::new);
-    static final Kind<Integer, Meter, MeterEntry> METERS =
+    static final Kind<Integer, Meter, MeterEntry, NumberedTable<MeterEntry>> METERS =
         new Kind<>(
             "meter",
             Meter::dpid,
             Meter::id,
             MeterEntry::new,
             MeterEntry::meter,
-            (a, b) -> Integer.compareUnsigned(a.meter().id(), b.meter().id()),
+            NumberedTable.empty(),
             NetworkEvent.MeterChanged::new);
   }
 
@@ -93,15 +96,21 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     E entry(V value, FlowState state, FailureCause cause, String reason, long revision);
   }
 
-  /** Returns a live, unordered view of a switch's entries. */
-  Map<K, E> of(DatapathId dpid) {
-    ConcurrentHashMap<K, E> found = entries.get(dpid);
-    return found == null ? Map.of() : found;
+  T of(DatapathId dpid) {
+    return tables.getOrDefault(dpid, kind.empty);
   }
 
-  /** Returns the entries of a switch in the same order on all replicas. */
+  /** Returns the entries of a switch in the order in which they are stored. */
   List<E> inOrder(DatapathId dpid) {
-    return of(dpid).values().stream().sorted(kind.order()).toList();
+    return inOrder(of(dpid));
+  }
+
+  private List<E> inOrder(T table) {
+    Stream<E> all = table.all().stream();
+    return (table instanceof RuleIndex
+            ? all.sorted(Comparator.comparingLong(DesiredEntry::revision))
+            : all)
+        .toList();
   }
 
   /** Returns the values of {@link #inOrder}, except those that are being removed. */
@@ -112,24 +121,14 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
         .toList();
   }
 
-  /**
-   * Returns a copy of all entries, by switch, in the same order on all replicas. The thread that
-   * iterates does the sorting.
-   */
+  /** Returns all present entries, by switch. The thread that iterates does the work. */
   Iterable<E> capture() {
-    Map<DatapathId, List<E>> copy = new TreeMap<>();
-    entries.forEach(
-        (dpid, entriesOfSwitch) -> copy.put(dpid, new ArrayList<>(entriesOfSwitch.values())));
-    return Iterables.concat(
-        Iterables.transform(
-            copy.values(),
-            entriesOfSwitch -> entriesOfSwitch.stream().sorted(kind.order()).toList()));
+    return Iterables.concat(Iterables.transform(new TreeMap<>(tables).values(), this::inOrder));
   }
 
   /** Returns the revision of an entry, or 0 if there is none. */
   long revision(DatapathId dpid, K key) {
-    E entry = of(dpid).get(key);
-    return entry == null ? 0 : entry.revision();
+    return of(dpid).get(key).map(DesiredEntry::revision).orElse(0L);
   }
 
   void add(DatapathId dpid, List<V> values) {
@@ -140,23 +139,28 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
       boolean isSameSwitch = other.equals(dpid);
       rejectUnless(isSameSwitch, "a command for switch %s holds one for switch %s", dpid, other);
     }
-    Map<K, E> entriesOfSwitch = entries.computeIfAbsent(dpid, d -> new ConcurrentHashMap<>());
+    T table = of(dpid);
     for (V value : values) {
-      E old = entriesOfSwitch.get(kind.key().apply(value));
+      K key = kind.key.apply(value);
+      E old = table.get(key).orElse(null);
       if (old == null
           || !isInstalledOrPending(old)
-          || !isSameOnSwitch(kind.value().apply(old), value)) {
-        put(
-            entriesOfSwitch,
-            value,
-            FlowState.PENDING_ADD,
-            FailureCause.NONE,
-            "",
-            partition.revisions.incrementAndGet());
-      } else if (!kind.value().apply(old).equals(value)) {
-        put(entriesOfSwitch, value, old.state(), old.cause(), old.reason(), old.revision());
+          || !isSameOnSwitch(kind.value.apply(old), value)) {
+        table = put(table, key, nextRevision(value, FlowState.PENDING_ADD));
+      } else if (!kind.value.apply(old).equals(value)) {
+        table =
+            put(
+                table,
+                key,
+                kind.entry.entry(value, old.state(), old.cause(), old.reason(), old.revision()));
       }
     }
+    publish(dpid, table);
+  }
+
+  private E nextRevision(V value, FlowState state) {
+    return kind.entry.entry(
+        value, state, FailureCause.NONE, "", partition.revisions.incrementAndGet());
   }
 
   /** A new line of a policy renumbers all later lines, which must not rewrite their rules. */
@@ -178,73 +182,67 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
   }
 
   void remove(DatapathId dpid, List<K> keys) {
-    Map<K, E> entriesOfSwitch = of(dpid);
+    T table = of(dpid);
     for (K key : keys) {
-      E old = entriesOfSwitch.get(key);
+      E old = table.get(key).orElse(null);
       if (old != null && old.state() != FlowState.PENDING_REMOVE) {
-        V value = kind.value().apply(old);
-        put(
-            entriesOfSwitch,
-            value,
-            FlowState.PENDING_REMOVE,
-            FailureCause.NONE,
-            "",
-            partition.revisions.incrementAndGet());
+        table = put(table, key, nextRevision(kind.value.apply(old), FlowState.PENDING_REMOVE));
       }
     }
+    publish(dpid, table);
   }
 
   void report(DatapathId dpid, List<Report<K>> reports) {
-    Map<K, E> entriesOfSwitch = of(dpid);
+    T table = of(dpid);
     for (Report<K> report : reports) {
-      E old = entriesOfSwitch.get(report.key());
-      if (old == null || old.revision() != report.revision()) {
-        continue;
-      }
-      if (report.state() == FlowState.PENDING_REMOVE) {
-        entriesOfSwitch.remove(report.key());
-        partition.events.accept(kind.event().apply(Change.REMOVED, old));
-      } else {
-        report(entriesOfSwitch, old, report);
+      E old = table.get(report.key()).orElse(null);
+      if (old != null && old.revision() == report.revision()) {
+        table = report(table, old, report);
       }
     }
+    publish(dpid, table);
   }
 
-  private void report(Map<K, E> entriesOfSwitch, E old, Report<K> report) {
-    boolean failed = report.state() == FlowState.FAILED;
-    if (old.state() == FlowState.PENDING_REMOVE && !failed) {
-      return;
+  private T report(T table, E old, Report<K> report) {
+    V value = kind.value.apply(old);
+    if (report.state() == FlowState.PENDING_REMOVE) {
+      partition.events.accept(kind.event.apply(Change.REMOVED, old));
+      return table.without(report.key());
     }
+    boolean failed = report.state() == FlowState.FAILED;
     FailureCause cause = failed ? report.cause() : FailureCause.NONE;
     String reason = failed ? report.reason() : "";
-    if (old.state() != report.state() || old.cause() != cause || !old.reason().equals(reason)) {
-      put(entriesOfSwitch, kind.value().apply(old), report.state(), cause, reason, old.revision());
-    }
+    boolean isKnown =
+        old.state() == report.state() && old.cause() == cause && old.reason().equals(reason);
+    return isKnown || (old.state() == FlowState.PENDING_REMOVE && !failed)
+        ? table
+        : put(
+            table,
+            kind.key.apply(value),
+            kind.entry.entry(value, report.state(), cause, reason, old.revision()));
   }
 
-  private void put(
-      Map<K, E> entriesOfSwitch,
-      V value,
-      FlowState state,
-      FailureCause cause,
-      String reason,
-      long revision) {
-    E entry = kind.entry().entry(value, state, cause, reason, revision);
-    entriesOfSwitch.put(kind.key().apply(value), entry);
-    partition.events.accept(kind.event().apply(Change.PUT, entry));
+  private T put(T table, K key, E entry) {
+    partition.events.accept(kind.event.apply(Change.PUT, entry));
+    return table.with(key, entry);
+  }
+
+  private void publish(DatapathId dpid, T table) {
+    if (table != of(dpid)) {
+      tables.put(dpid, table);
+    }
   }
 
   /** Removes a switch's entries without events, because the switch's removal has its own event. */
   void forget(DatapathId dpid) {
-    entries.remove(dpid);
+    tables.remove(dpid);
   }
 
   /** Restores an entry of a snapshot or of a copied switch, without an event. */
   void restore(E entry) {
-    V value = kind.value().apply(entry);
-    entries
-        .computeIfAbsent(kind.dpid().apply(value), d -> new ConcurrentHashMap<>())
-        .put(kind.key().apply(value), entry);
+    V value = kind.value.apply(entry);
+    DatapathId dpid = kind.dpid.apply(value);
+    publish(dpid, of(dpid).with(kind.key.apply(value), entry));
     partition.revisions.accumulateAndGet(entry.revision(), Math::max);
   }
 }

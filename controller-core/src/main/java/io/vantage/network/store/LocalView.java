@@ -1,25 +1,22 @@
 package io.vantage.network.store;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static java.util.Comparator.comparingInt;
 
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
-import io.vantage.model.rule.FlowEntry;
-import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.DrainState;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
+import io.vantage.network.RuleIndex;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import io.vantage.network.SwitchMove;
 import io.vantage.network.topology.Topology;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +25,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -36,16 +32,10 @@ import java.util.stream.Stream;
  * first, pass its {@link #stateMachine state machines} to the cluster, and then pass both to {@link
  * ReplicatedNetwork}.
  *
- * <p>A read of one switch with its ports and links, one host, or one desired entry is atomic. A
- * read of several partitions or several desired entries may see a command that is applied in
- * between.
+ * <p>A read of one switch with its ports and links, one host, or the rules, groups or meters of one
+ * switch is atomic. Several such reads may see a command that is applied in between.
  */
 public final class LocalView implements NetworkView {
-  private static final Comparator<FlowEntry> TABLE_ORDER =
-      comparingInt((FlowEntry entry) -> entry.rule().table())
-          .thenComparing(comparingInt((FlowEntry entry) -> entry.rule().priority()).reversed())
-          .thenComparingLong(FlowEntry::revision);
-
   /**
    * Merges the topologies of all partitions, and knows which partition's copy of a switch to read
    * while the switch moves.
@@ -150,25 +140,8 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public List<FlowEntry> flows(DatapathId dpid, Predicate<FlowEntry> filter) {
-    return read(
-        dpid,
-        List.of(),
-        state ->
-            state.flows.of(dpid).values().stream().filter(filter).sorted(TABLE_ORDER).toList());
-  }
-
-  @Override
-  public int flowCount(DatapathId dpid) {
-    return read(dpid, 0, state -> state.flows.of(dpid).size());
-  }
-
-  @Override
-  public Optional<FlowEntry> flow(FlowKey key) {
-    return read(
-        key.dpid(),
-        Optional.empty(),
-        state -> Optional.ofNullable(state.flows.of(key.dpid()).get(key)));
+  public RuleIndex rules(DatapathId dpid) {
+    return read(dpid, RuleIndex.EMPTY, state -> state.flows.of(dpid));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.vantage.network.store.DesiredState.KnownSwitch;
 import io.vantage.network.store.MoveState.Frozen;
 import io.vantage.network.store.MoveState.Owned;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -33,9 +34,12 @@ record PartitionCopy(
     List<StateEntry> entries,
     Map<String, String> configuration) {
 
-  /** A switch with its entries, unordered. */
+  /** A switch with its entries. */
   record Contents(
-      KnownSwitch known, List<MeterEntry> meters, List<GroupEntry> groups, List<FlowEntry> flows) {}
+      KnownSwitch known,
+      Collection<MeterEntry> meters,
+      Collection<GroupEntry> groups,
+      Collection<FlowEntry> flows) {}
 
   /** Copies a partition's state, by reference only. No command may be applied meanwhile. */
   static PartitionCopy of(PartitionState state) {
@@ -47,9 +51,9 @@ record PartitionCopy(
           id,
           new Contents(
               new KnownSwitch(switchState.sw().withConnected(false), state.partition),
-              List.copyOf(state.meters.of(id).values()),
-              List.copyOf(state.groups.of(id).values()),
-              List.copyOf(state.flows.of(id).values())));
+              state.meters.of(id).all(),
+              state.groups.of(id).all(),
+              state.flows.of(id).all()));
     });
     return new PartitionCopy(
         moveStates, switches, List.copyOf(state.states.all()), state.system.configuration());
@@ -116,7 +120,7 @@ record PartitionCopy(
   }
 
   private static <E extends DesiredEntry> Stream<E> desired(
-      List<Contents> switches, Function<Contents, List<E>> kind) {
+      List<Contents> switches, Function<Contents, Collection<E>> kind) {
     return switches.stream()
         .flatMap(each ->
             kind.apply(each).stream().sorted(Comparator.comparingLong(DesiredEntry::revision)))

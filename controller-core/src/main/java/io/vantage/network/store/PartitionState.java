@@ -36,6 +36,7 @@ import io.vantage.network.NetworkCommand.UnfreezeSwitch;
 import io.vantage.network.NetworkCommand.UnstageSwitch;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.OutdatedDecisionException;
+import io.vantage.network.RuleIndex;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.TableMigration;
@@ -72,9 +73,9 @@ final class PartitionState {
   final FenceStore fences = new FenceStore();
   final TopologyStore topology;
   final StateStore states;
-  final DesiredStore<FlowKey, FlowRule, FlowEntry> flows;
-  final DesiredStore<Integer, Group, GroupEntry> groups;
-  final DesiredStore<Integer, Meter, MeterEntry> meters;
+  final DesiredStore<FlowKey, FlowRule, FlowEntry, RuleIndex> flows;
+  final DesiredStore<Integer, Group, GroupEntry, NumberedTable<GroupEntry>> groups;
+  final DesiredStore<Integer, Meter, MeterEntry, NumberedTable<MeterEntry>> meters;
   final Consumer<NetworkEvent> events;
 
   /** Every command with its type ID. */
@@ -173,7 +174,7 @@ final class PartitionState {
   }
 
   private void addFlowsOfApp(DatapathId dpid, List<FlowRule> rules, List<String> apps) {
-    rules.forEach(rule -> RuleOwnership.requireFree(rule, flows.of(dpid), apps));
+    RuleOwnership.requireFree(rules, flows.of(dpid), apps);
     flows.add(dpid, rules);
   }
 
@@ -271,7 +272,7 @@ final class PartitionState {
   }
 
   private static void requireRevision(
-      IfRevision conditional, DesiredStore<Integer, ?, ?> store, int id) {
+      IfRevision conditional, DesiredStore<Integer, ?, ?, ?> store, int id) {
     DatapathId dpid = conditional.dpid();
     long revision = store.revision(dpid, id);
     if (revision == 0 || (conditional.revision() != 0 && conditional.revision() != revision)) {

@@ -180,13 +180,13 @@ public final class Composer implements InternalApp {
   private List<FlowEntry> storedRules(DatapathId dpid) {
     return network
         .view()
-        .flows(
-            dpid,
-            entry ->
-                Composition.includes(entry.rule())
-                    && !entry.rule().owner().equals(OWNER)
-                    && (entry.state() == FlowState.ADDED
-                        || entry.state() == FlowState.PENDING_ADD));
+        .rules(dpid)
+        .select(part -> !part.owner().equals(OWNER) && AppTables.meansOwn(part.table()))
+        .stream()
+        .filter(entry ->
+            Composition.includes(entry.rule())
+                && (entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD))
+        .toList();
   }
 
   /** Returns the tables of the apps that run or have left rules, in the order of their names. */

@@ -183,14 +183,9 @@ final class PacketOffer {
   /** Returns the stored rule of an app's table that sends the packet to the controller. */
   private Optional<FlowRule> sender(int table) {
     PacketFields fields = new PacketFields(packet);
-    return apps
-        .network
-        .view()
-        .flows(
-            packet.dpid(),
-            entry -> entry.rule().table() == table && fields.meets(entry.rule().match()))
-        .stream()
+    return apps.network.view().rules(packet.dpid()).inTable(table).stream()
         .map(FlowEntry::rule)
+        .filter(rule -> fields.meets(rule.match()))
         .filter(rule ->
             rule.actions().stream()
                 .anyMatch(action ->

@@ -49,7 +49,7 @@ public final class RuleQuota {
 
   private long rulesOf(String app) {
     return view.assignments().keySet().stream()
-        .mapToLong(dpid -> view.flows(dpid, entry -> entry.rule().owner().equals(app)).size())
+        .mapToLong(dpid -> view.rules(dpid).ownedBy(app).size())
         .sum();
   }
 }

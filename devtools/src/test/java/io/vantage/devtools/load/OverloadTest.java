@@ -10,6 +10,7 @@ import io.vantage.cluster.codec.WireFormat;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.cluster.transport.PeerHello;
 import io.vantage.model.DatapathId;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.server.api.network.SwitchApi;
 import io.vantage.server.api.network.SwitchApi.SwitchResponse;
@@ -339,7 +340,8 @@ class OverloadTest {
             .map(SwitchResponse::id)
             .findFirst()
             .orElse(new DatapathId(1));
-    byte[] question = WireFormat.binary(DatapathId.class).encode(dpid);
+    record Query(DatapathId dpid, List<FlowKey> only, boolean fresh) {}
+    byte[] question = WireFormat.binary(Query.class).encode(new Query(dpid, List.of(), false));
     DataOutputStream peer = peer();
     for (int id = 0; id < 6000; id++) {
       peer.writeInt(1 + Long.BYTES + 1 + subject.length() + question.length);

@@ -230,11 +230,8 @@ final class FlowLedger {
     if (egress.receivers().isOn()) {
       // The tables that check the outputs must be complete before a rule leads there.
       view
-          .flows(
-              dpid,
-              entry ->
-                  entry.state() == FlowState.PENDING_ADD
-                      && ReceiverChecks.uses(entry.rule().table()))
+          .rules(dpid)
+          .select(part -> ReceiverChecks.uses(part.table()), FlowState.PENDING_ADD)
           .stream()
           .sorted(Comparator.comparingLong(FlowEntry::revision))
           .forEach(entry -> markPending(entry.rule().key()));

@@ -121,9 +121,10 @@ public final class FlowProgrammer {
     // Egress) is being removed, the previous master may have left rules that still use that group.
     // So all rules must be written again before the group is removed.
     boolean rewritesAllRules = Egress.isShrinking(view, dpid);
-    view.flows(dpid, entry -> entry.state() != FlowState.ADDED || rewritesAllRules).stream()
-        .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
-        .forEach(entry -> ledger.markChanged(entry.rule().key()));
+    (rewritesAllRules ? view.rules(dpid).all() : view.rules(dpid).notAdded())
+        .stream()
+            .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
+            .forEach(entry -> ledger.markChanged(entry.rule().key()));
     if (rewritesAllRules) {
       ledger.keepOrder();
     }

@@ -25,6 +25,7 @@ public final class Administration {
   public final Queues queues;
   public final PortCounterReader counters;
   public final FlowRules flows;
+  public final FlowLists flowLists;
   public final Tracers tracers;
   public final HostFinder hosts;
   final ReplyProbes replyProbes;
@@ -66,6 +67,7 @@ public final class Administration {
             Queues.defaultSocket());
     counters = new PortCounterReader(state, switches::portCounters);
     flows = new FlowRules(state, new Confirmations(state.view()), rules, requests, apps);
+    flowLists = new FlowLists(state, rules, apps);
     tracers = new Tracers(state, apps, rules);
     hosts = new HostFinder(state, apps, dispatcher.probes());
     replyProbes = dispatcher.replyProbes();

@@ -155,7 +155,7 @@ public record Alarms(
   /** Returns one alarm for all rules, groups and meters that a switch has refused. */
   private Optional<AlarmResponse> refusals(DatapathId dpid) {
     NetworkView view = state.view();
-    List<FlowEntry> rules = view.flows(dpid, entry -> entry.state() == FlowState.FAILED);
+    Collection<FlowEntry> rules = view.rules(dpid).select(any -> true, FlowState.FAILED);
     List<String> refused =
         Streams.concat(
                 rules.stream()

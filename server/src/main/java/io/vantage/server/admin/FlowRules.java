@@ -2,7 +2,6 @@ package io.vantage.server.admin;
 
 import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -33,8 +32,6 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StateKey;
-import io.vantage.network.UserTables;
-import io.vantage.network.names.Names;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.App;
@@ -42,27 +39,24 @@ import io.vantage.runtime.apps.Composer;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.rules.FlowApi;
-import io.vantage.server.api.rules.FlowApi.FlowResponse;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists, adds and removes the flow rules of operators. */
+/** Adds and removes the flow rules of operators. */
 public record FlowRules(
     ReplicatedState state,
     Confirmations confirmations,
@@ -73,77 +67,8 @@ public record FlowRules(
   /** The fences must fit into the log entry of their command. */
   private static final int MAX_FENCED_OWNERS = 32;
 
-  private static final Comparator<FlowResponse> ORDER =
-      Comparator.comparing(FlowResponse::dpid)
-          .thenComparing(flow -> flow.rule().table())
-          .thenComparing(flow -> -flow.rule().priority());
-
   /** The keys under which rules were stored, their commits, and warnings about them. */
   public record Added(List<FlowKey> keys, List<Commit> commits, List<String> warnings) {}
-
-  /**
-   * Returns the selected rules of some switches, with their counters.
-   *
-   * @param withUnmanaged whether to include rules that are only on the switches. Under an external
-   *     controller, only those are listed.
-   * @param fresh whether to read the counters from the switches now
-   */
-  public List<FlowResponse> list(
-      List<DatapathId> switches,
-      BiPredicate<FlowState, FlowRule> selected,
-      boolean withUnmanaged,
-      boolean fresh) {
-    NetworkView view = state.view();
-    boolean isOwner = !GatewayMode.isOn(view);
-    boolean unmanaged = withUnmanaged || !isOwner;
-    List<FlowEntry> entries =
-        switches.stream()
-            .filter(dpid -> isOwner)
-            .flatMap(dpid ->
-                view.flows(dpid, entry -> selected.test(entry.state(), entry.rule())).stream())
-            .toList();
-    RulesOnSwitches.Listing found =
-        onSwitches.read(
-            unmanaged
-                ? Set.copyOf(switches)
-                : entries.stream().map(entry -> entry.rule().dpid()).collect(toSet()),
-            fresh);
-    MissingReferences missing = new MissingReferences(view);
-    Names names = state.names();
-    List<FlowResponse> managed =
-        Lists.transform(
-            entries,
-            entry ->
-                FlowResponse.of(
-                    new FlowEntry(
-                        names.insertInto(entry.rule()),
-                        entry.state(),
-                        entry.cause(),
-                        entry.reason(),
-                        entry.revision()),
-                    missing.reason(entry),
-                    found.find(entry.rule().key()),
-                    found.readAt(entry.rule().dpid())));
-    if (!unmanaged) {
-      return managed;
-    }
-    Stream<FlowResponse> others =
-        switches.stream()
-            .flatMap(found::on)
-            .filter(flow ->
-                !isOwner
-                    || !flow.isFullyDecoded()
-                    || (view.flow(flow.rule().key()).isEmpty() && !isPlacedByVantage(flow.rule())))
-            .filter(flow -> selected.test(FlowState.ADDED, apps.local.asAdded(flow.rule())))
-            .map(flow ->
-                FlowResponse.ofUnmanaged(
-                    apps.local.asAdded(flow.rule()), flow, found.readAt(flow.rule().dpid())));
-    return Stream.concat(managed.stream(), others).sorted(ORDER).toList();
-  }
-
-  private static boolean isPlacedByVantage(FlowRule onSwitch) {
-    return Cookies.isReplicated(onSwitch.cookie()) && UserTables.mayBePlaced(onSwitch.key());
-  }
 
   /** Commits rules. With a timeout, it also waits until the switches have confirmed them. */
   public Added add(List<FlowRule> requested, Optional<Duration> confirmationTimeout) {
@@ -336,9 +261,8 @@ public record FlowRules(
   /** Returns the keys of an owner's rules, except those that are being removed. */
   public List<FlowKey> keysOf(String owner) {
     return state.switches(Optional.empty()).stream()
-        .flatMap(dpid -> state.view().flows(dpid).stream())
-        .filter(entry ->
-            entry.rule().owner().equals(owner) && entry.state() != FlowState.PENDING_REMOVE)
+        .flatMap(dpid -> state.view().rules(dpid).ownedBy(owner).stream())
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
         .map(entry -> entry.rule().key())
         .toList();
   }

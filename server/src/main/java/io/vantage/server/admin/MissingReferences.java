@@ -1,5 +1,7 @@
 package io.vantage.server.admin;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
@@ -12,15 +14,15 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.network.NetworkView;
+import io.vantage.network.RuleIndex;
 import io.vantage.network.topology.Topology;
+import io.vantage.runtime.apps.Composer;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Finds the references of flow rules and groups to a port, group, meter or table that the switch
@@ -33,8 +35,9 @@ public final class MissingReferences {
   private final NetworkView view;
   private final Topology topology;
 
-  /** For each switch, the tables that some rule jumps to. */
-  private final Map<DatapathId, Set<Integer>> gotoTargets = new HashMap<>();
+  private record Table(DatapathId dpid, int number) {}
+
+  private final Map<Table, Boolean> isJumpedTo = new HashMap<>();
 
   /** For each switch, its groups and meters, in the form "group 1". */
   private final Map<DatapathId, Set<String>> existingGroupsAndMeters = new HashMap<>();
@@ -139,24 +142,29 @@ public final class MissingReferences {
   private boolean isReachable(DatapathId dpid, int table) {
     return !topology.switches().containsKey(dpid)
         || table <= topology.table(dpid, Stage.DESTINATIONS)
-        || gotoTargets.computeIfAbsent(dpid, this::findGotoTargets).contains(table);
+        || isJumpedTo.computeIfAbsent(new Table(dpid, table), this::findJumpTo);
   }
 
-  private Set<Integer> findGotoTargets(DatapathId dpid) {
-    Set<Integer> tables = new HashSet<>();
-    view.flows(dpid).forEach(entry -> entry.rule().gotoTable().ifPresent(tables::add));
-    Stream.concat(
-            view.flows(dpid).stream().flatMap(entry -> entry.rule().allActions()),
-            view.groups(dpid).stream()
-                .flatMap(entry -> entry.group().buckets().stream())
-                .flatMap(bucket -> bucket.actions().stream()))
-        .forEach(action -> {
-          if (action instanceof Action.Resubmit resubmit) {
-            tables.add(resubmit.table());
-          } else if (action instanceof Action.Conntrack conntrack) {
-            conntrack.table().ifPresent(tables::add);
-          }
-        });
-    return tables;
+  /** The jumps to the table of an app are among the few rules that connect the apps. */
+  private boolean findJumpTo(Table table) {
+    RuleIndex rules = view.rules(table.dpid);
+    return Streams.stream(
+                Iterables.concat(
+                    rules.ownedBy(Composer.OWNER),
+                    rules.select(part -> part.table() != table.number)))
+            .map(FlowEntry::rule)
+            .anyMatch(rule ->
+                rule.gotoTable().orElse(0) == table.number
+                    || rule.allActions().anyMatch(action -> jumpsTo(table, action)))
+        || view.groups(table.dpid).stream()
+            .flatMap(entry -> entry.group().buckets().stream())
+            .flatMap(bucket -> bucket.actions().stream())
+            .anyMatch(action -> jumpsTo(table, action));
+  }
+
+  private static boolean jumpsTo(Table table, Action action) {
+    return (action instanceof Action.Resubmit resubmit && resubmit.table() == table.number)
+        || (action instanceof Action.Conntrack conntrack
+            && conntrack.table().orElse(0) == table.number);
   }
 }

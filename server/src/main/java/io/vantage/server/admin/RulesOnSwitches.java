@@ -1,10 +1,13 @@
 package io.vantage.server.admin;
 
+import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 
+import com.google.common.collect.Maps;
 import io.vantage.model.DatapathId;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.UserTables;
@@ -12,6 +15,7 @@ import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +36,8 @@ public record RulesOnSwitches(ReplicatedState state, Reader reader) {
    * Returns the rules on a switch, as {@link io.vantage.server.switches.SwitchCounters#rules} does.
    */
   public interface Reader {
-    CompletableFuture<Counters<FlowCounters>> read(DatapathId dpid, boolean fresh);
+    CompletableFuture<Counters<FlowCounters>> read(
+        DatapathId dpid, List<FlowKey> only, boolean fresh);
   }
 
   /** Leaves time for the last reading, if a switch is too slow for a fresh one. */
@@ -45,6 +50,9 @@ public record RulesOnSwitches(ReplicatedState state, Reader reader) {
    * delay the Raft messages that use the same connection.
    */
   private static final int MAX_REMOTE_RULES = 10_000;
+
+  /** Up to this many rules of a switch are asked for by their keys. */
+  private static final int MAX_KEYS = 500;
 
   /** The rules that were found. A switch whose master did not respond in time has none. */
   record Listing(
@@ -73,19 +81,50 @@ public record RulesOnSwitches(ReplicatedState state, Reader reader) {
   }
 
   Listing read(Set<DatapathId> switches, boolean wantsFresh) {
+    return read(Maps.asMap(switches, _ -> List.of()), wantsFresh);
+  }
+
+  /** Returns a listing that has at least these stored rules, wherever a policy has put them. */
+  Listing readStored(List<FlowEntry> entries, boolean wantsFresh) {
+    Map<DatapathId, List<FlowEntry>> bySwitch =
+        entries.stream().collect(groupingBy(entry -> entry.rule().dpid()));
+    return read(
+        new HashMap<>(
+            Maps.transformValues(
+                bySwitch,
+                rules ->
+                    rules.size() > MAX_KEYS
+                        ? List.<FlowKey>of()
+                        : rules.stream()
+                            .map(entry -> entry.rule().key())
+                            .flatMap(key ->
+                                Stream.concat(
+                                    Stream.of(key),
+                                    Stream.of(UserTables.movedKey(key))
+                                        .filter(moved -> UserTables.isMoved(moved.table()))))
+                            .toList())),
+        wantsFresh);
+  }
+
+  private Listing read(Map<DatapathId, List<FlowKey>> wanted, boolean wantsFresh) {
     // The masters keep no listing of an external controller's rules.
     boolean fresh = wantsFresh || GatewayMode.isOn(state.view());
     List<DatapathId> asked = new ArrayList<>();
     int remoteRules = 0;
-    for (DatapathId dpid : new TreeSet<>(switches)) {
+    for (DatapathId dpid : new TreeSet<>(wanted.keySet())) {
       boolean isLocal = state.masterOf(dpid).equals(Optional.of(state.cluster().local()));
-      remoteRules += isLocal ? 0 : state.view().flowCount(dpid);
+      int stored = state.view().flowCount(dpid);
+      int rules = wanted.get(dpid).isEmpty() ? stored : Math.min(stored, wanted.get(dpid).size());
+      remoteRules += isLocal ? 0 : rules;
       if (isLocal || remoteRules <= MAX_REMOTE_RULES) {
         asked.add(dpid);
       }
     }
     Map<DatapathId, Counters<FlowCounters>> found =
-        Await.all(asked, dpid -> reader.read(dpid, fresh), fresh ? FRESH_TIMEOUT : TIMEOUT);
+        Await.all(
+            asked,
+            dpid -> reader.read(dpid, wanted.get(dpid), fresh),
+            fresh ? FRESH_TIMEOUT : TIMEOUT);
     return new Listing(
         found,
         found.values().stream()

@@ -5,6 +5,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
 import io.vantage.southbound.SwitchChannel;
@@ -29,7 +30,8 @@ public interface SwitchConnections {
   /**
    * Returns the rules on a switch, as {@link io.vantage.server.switches.SwitchCounters#rules} does.
    */
-  CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh);
+  CompletableFuture<Counters<FlowCounters>> rules(
+      DatapathId dpid, List<FlowKey> only, boolean fresh);
 
   /** Reads the port counters of a switch, whichever replica is its master. */
   CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid);

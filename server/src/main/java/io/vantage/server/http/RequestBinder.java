@@ -92,8 +92,10 @@ public final class RequestBinder {
       context.contentType(raw.mediaType()).result(raw.bytes());
     } else if (result instanceof Collection<?> all) {
       Page page = Iterables.getOnlyElement(Iterables.filter(Arrays.asList(arguments), Page.class));
-      Iterable<?> items =
-          Iterables.limit(Iterables.skip(all, page.offset), page.limit.orElse(Integer.MAX_VALUE));
+      int from = Math.min(page.offset, all.size());
+      int count = Math.min(page.limit.orElse(Integer.MAX_VALUE), all.size() - from);
+      List<?> items =
+          (all instanceof List<?> list ? list : List.copyOf(all)).subList(from, from + count);
       context.contentType(Route.JSON);
       Transfers.stream(context, lazyList(items, all.size()), (long) all.size() * ITEM_BYTES);
     } else if (!operation.route.produces().equals(Route.EVENT_STREAM)) {

@@ -15,6 +15,7 @@ import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.FactStore;
 import io.vantage.network.names.HostAddresses;
+import io.vantage.server.admin.FlowLists;
 import io.vantage.server.admin.FlowRules;
 import io.vantage.server.admin.HostFinder;
 import io.vantage.server.admin.ReplicatedState;
@@ -38,7 +39,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Serves the operations on flow rules. */
-record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access, HostFinder hosts)
+record FlowResource(
+    ReplicatedState state, FlowRules flows, FlowLists lists, SwitchAccess access, HostFinder hosts)
     implements FlowApi {
   private static final int DEFAULT_WAIT_MILLIS = 10_000;
   private static final int MAX_ERRORS = 20;
@@ -55,12 +57,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access,
       Optional<Integer> table,
       boolean all,
       boolean fresh) {
-    return flows.list(
-        state.switches(dpid),
-        (flowState, rule) ->
-            filter.accepts(flowState, rule.owner()) && table.orElse(rule.table()) == rule.table(),
-        all,
-        fresh);
+    return lists.of(state.switches(dpid), filter, table, all, fresh);
   }
 
   @Override

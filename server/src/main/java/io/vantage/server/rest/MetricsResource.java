@@ -27,6 +27,7 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkView;
+import io.vantage.network.RuleIndex;
 import io.vantage.runtime.apps.AppStatistics;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.TrackRecord;
@@ -41,9 +42,9 @@ import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.api.schema.Types;
 import io.vantage.server.security.Identity;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -151,9 +152,10 @@ record MetricsResource(
     Map<FlowState, Long> flows = new EnumMap<>(FlowState.class);
     EnumSet.allOf(FlowState.class).forEach(each -> flows.put(each, 0L));
     for (DatapathId dpid : topology.switches().keySet()) {
-      List<FlowEntry> notAdded = view.flows(dpid, entry -> entry.state() != FlowState.ADDED);
+      RuleIndex rules = view.rules(dpid);
+      Collection<FlowEntry> notAdded = rules.notAdded();
       notAdded.forEach(entry -> flows.merge(entry.state(), 1L, Long::sum));
-      flows.merge(FlowState.ADDED, Math.max(0L, view.flowCount(dpid) - notAdded.size()), Long::sum);
+      flows.merge(FlowState.ADDED, (long) rules.size() - notAdded.size(), Long::sum);
     }
     new Metric(registry, "switches", "Known switches.").set(topology.switches().size());
     new Metric(registry, "switches_connected", "Known switches that are connected to a master.")

@@ -188,7 +188,9 @@ public final class RestServer implements AutoCloseable {
             state, switchResource, admin.hosts, dispatcher.paths(), admin.apps, dispatcher.loads));
     router.add("names", NameApi.class, new NameResource(state, admin.hosts));
     router.add(
-        "flows", FlowApi.class, new FlowResource(state, admin.flows, admin.access, admin.hosts));
+        "flows",
+        FlowApi.class,
+        new FlowResource(state, admin.flows, admin.flowLists, admin.access, admin.hosts));
     router.add("groups", GroupApi.class, new GroupResource(state, admin.requests, admin.access));
     router.add("meters", MeterApi.class, new MeterResource(state, admin.requests, admin.access));
     router.add("intents", IntentApi.class, new IntentResource(admin.intents, admin.hosts, apps));

@@ -9,6 +9,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.network.Masters;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchGoneException;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -31,13 +33,12 @@ import java.util.function.Predicate;
 public final class SwitchCounters {
   private static final Rpc<DatapathId, Ports> PORTS =
       Rpc.of("port-counters", DatapathId.class, Ports.class);
-  private static final Rpc<DatapathId, Rules> RULES =
-      Rpc.of("listed-rules", DatapathId.class, Rules.class);
-  private static final Rpc<DatapathId, Rules> FRESH_RULES =
-      Rpc.of("fresh-rules", DatapathId.class, Rules.class);
+  private static final Rpc<Query, Rules> RULES = Rpc.of("listed-rules", Query.class, Rules.class);
   private static final long FRESH_TIMEOUT_MILLIS = 2000;
   private static final Counters<FlowCounters> NO_RULES = new Counters<>(Instant.EPOCH, List.of());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private record Query(DatapathId dpid, List<FlowKey> only, boolean fresh) {}
 
   private record Ports(List<PortCounters> all) {}
 
@@ -80,16 +81,25 @@ public final class SwitchCounters {
     this.localRules = localRules;
     ClusterMessaging messaging = masters.cluster().messaging();
     PORTS.serve(messaging, (from, dpid) -> readLocalPorts(dpid).thenApply(Ports::new));
-    RULES.serve(messaging, (from, dpid) -> rulesResponse(dpid, /* fresh= */ false));
-    FRESH_RULES.serve(messaging, (from, dpid) -> rulesResponse(dpid, /* fresh= */ true));
+    RULES.serve(messaging, (from, query) -> rulesResponse(query));
   }
 
   /**
    * Encodes the rules on a worker thread, because the network threads also carry Raft messages and
    * must not be delayed.
    */
-  private CompletableFuture<Rules> rulesResponse(DatapathId dpid, boolean fresh) {
-    return readLocalRules(dpid, fresh).thenApplyAsync(Rules::limitedToOneMessage, codecExecutor);
+  private CompletableFuture<Rules> rulesResponse(Query query) {
+    return readLocalRules(query.dpid, query.fresh)
+        .thenApplyAsync(all -> Rules.limitedToOneMessage(select(all, query.only)), codecExecutor);
+  }
+
+  private static Counters<FlowCounters> select(Counters<FlowCounters> all, List<FlowKey> only) {
+    Set<FlowKey> keys = Set.copyOf(only);
+    return keys.isEmpty()
+        ? all
+        : new Counters<>(
+            all.time(),
+            all.items().stream().filter(flow -> keys.contains(flow.rule().key())).toList());
   }
 
   private CompletableFuture<Counters<FlowCounters>> readLocalRules(DatapathId dpid, boolean fresh) {
@@ -115,7 +125,7 @@ public final class SwitchCounters {
     Optional<ReplicaId> leader = masters.of(dpid);
     return channels.apply(dpid).isPresent() || leader.isEmpty()
         ? readLocalPorts(dpid)
-        : send(leader.get(), PORTS, dpid).thenApply(Ports::all);
+        : send(leader.get(), PORTS, dpid, dpid).thenApply(Ports::all);
   }
 
   private CompletableFuture<List<PortCounters>> readLocalPorts(DatapathId dpid) {
@@ -129,17 +139,21 @@ public final class SwitchCounters {
    * Returns the rules that the master last read from the switch, including the rules of other
    * controllers. If there are more than 10,000, some may be missing.
    *
+   * @param only the keys of the wanted rules, or none for all rules
    * @param fresh whether the master first tries to read them again, for up to two seconds
    */
-  public CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh) {
+  public CompletableFuture<Counters<FlowCounters>> rules(
+      DatapathId dpid, List<FlowKey> only, boolean fresh) {
     Optional<ReplicaId> leader = masters.of(dpid);
     return localRules.apply(dpid).isPresent() || leader.isEmpty()
-        ? readLocalRules(dpid, fresh)
-        : send(leader.get(), fresh ? FRESH_RULES : RULES, dpid).thenApply(Rules::toCounters);
+        ? readLocalRules(dpid, fresh).thenApply(all -> select(all, only))
+        : send(leader.get(), RULES, dpid, new Query(dpid, only, fresh))
+            .thenApply(Rules::toCounters);
   }
 
-  private <R> CompletableFuture<R> send(ReplicaId leader, Rpc<DatapathId, R> rpc, DatapathId dpid) {
-    return rpc.call(masters.cluster().messaging(), leader, dpid, TIMEOUT, codecExecutor)
+  private <Q, R> CompletableFuture<R> send(
+      ReplicaId leader, Rpc<Q, R> rpc, DatapathId dpid, Q request) {
+    return rpc.call(masters.cluster().messaging(), leader, request, TIMEOUT, codecExecutor)
         .exceptionally(error -> {
           throw unreachable(dpid, Async.unwrap(error).getMessage());
         });

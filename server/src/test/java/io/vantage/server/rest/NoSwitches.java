@@ -5,6 +5,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
 import io.vantage.server.admin.SwitchConnections;
@@ -34,7 +35,8 @@ class NoSwitches implements SwitchConnections {
   }
 
   @Override
-  public CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh) {
+  public CompletableFuture<Counters<FlowCounters>> rules(
+      DatapathId dpid, List<FlowKey> only, boolean fresh) {
     return CompletableFuture.completedFuture(new Counters<>(Instant.EPOCH, List.of()));
   }
 

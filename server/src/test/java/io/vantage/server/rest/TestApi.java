@@ -319,7 +319,8 @@ public final class TestApi implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh) {
+    public CompletableFuture<Counters<FlowCounters>> rules(
+        DatapathId dpid, List<FlowKey> only, boolean fresh) {
       silentRequests.addAndGet(silent.get() ? 1 : 0);
       return silent.get()
           ? new CompletableFuture<>()

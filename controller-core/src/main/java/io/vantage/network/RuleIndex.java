@@ -1,0 +1,195 @@
+package io.vantage.network;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import java.util.AbstractCollection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.pcollections.TreePMap;
+
+/**
+ * The desired rules of one switch after one command, by key, table, owner and state. Immutable.
+ *
+ * <p>Each selection is sorted by table, descending priority and revision. Making one and asking for
+ * its size visit no rule, so a reader pays only for the rules that it reads.
+ */
+public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex> {
+  private static final Comparator<FlowEntry> ORDER = RuleIndex::compare;
+  private static final TreePMap<FlowEntry, FlowEntry> NO_ENTRIES = TreePMap.empty(ORDER);
+
+  public static final RuleIndex EMPTY =
+      new RuleIndex(TreePMap.<Hashed, FlowEntry>empty(), TreePMap.empty(), NO_ENTRIES);
+
+  private final TreePMap<Hashed, FlowEntry> byKey;
+  private final TreePMap<Part, TreePMap<FlowEntry, FlowEntry>> parts;
+  private final TreePMap<FlowEntry, FlowEntry> notAdded;
+
+  /** Names the rules that one owner has in one table. */
+  public record Part(int table, String owner) implements Comparable<Part> {
+    static Part of(FlowEntry entry) {
+      return new Part(entry.rule().table(), entry.rule().owner());
+    }
+
+    @Override
+    public int compareTo(Part other) {
+      return table == other.table ? owner.compareTo(other.owner) : table - other.table;
+    }
+  }
+
+  /** Comparing hashes is quick, and comparing equal ones by key keeps collisions harmless. */
+  private record Hashed(int hash, FlowKey key) implements Comparable<Hashed> {
+    Hashed(FlowKey key) {
+      this(key.hashCode(), key);
+    }
+
+    @Override
+    public int compareTo(Hashed other) {
+      return hash == other.hash ? key.compareTo(other.key) : Integer.compare(hash, other.hash);
+    }
+  }
+
+  private RuleIndex(
+      TreePMap<Hashed, FlowEntry> byKey,
+      TreePMap<Part, TreePMap<FlowEntry, FlowEntry>> parts,
+      TreePMap<FlowEntry, FlowEntry> notAdded) {
+    this.byKey = byKey;
+    this.parts = parts;
+    this.notAdded = notAdded;
+  }
+
+  private static int compare(FlowEntry one, FlowEntry other) {
+    FlowRule first = one.rule();
+    FlowRule second = other.rule();
+    if (first.table() != second.table()) {
+      return first.table() - second.table();
+    } else if (first.priority() != second.priority()) {
+      return second.priority() - first.priority();
+    } else if (one.revision() != other.revision()) {
+      return Long.compare(one.revision(), other.revision());
+    }
+    return first == second ? 0 : first.key().compareTo(second.key());
+  }
+
+  @Override
+  public Optional<FlowEntry> get(FlowKey key) {
+    return Optional.ofNullable(byKey.get(new Hashed(key)));
+  }
+
+  public int size() {
+    return byKey.size();
+  }
+
+  @Override
+  public Collection<FlowEntry> all() {
+    return select(any -> true);
+  }
+
+  public Collection<FlowEntry> ownedBy(String owner) {
+    return select(part -> part.owner.equals(owner));
+  }
+
+  public Collection<FlowEntry> inTable(int table) {
+    return select(part -> part.table == table);
+  }
+
+  /** Returns the rules that are pending or have failed. */
+  public Collection<FlowEntry> notAdded() {
+    return notAdded.values();
+  }
+
+  public Collection<FlowEntry> select(Predicate<Part> isWanted) {
+    Map<Integer, List<Collection<FlowEntry>>> byTable = new TreeMap<>();
+    int size = 0;
+    for (Map.Entry<Part, TreePMap<FlowEntry, FlowEntry>> part : parts.entrySet()) {
+      if (isWanted.test(part.getKey())) {
+        size += part.getValue().size();
+        byTable
+            .computeIfAbsent(part.getKey().table, _ -> new ArrayList<>())
+            .add(part.getValue().values());
+      }
+    }
+    return new Selection(
+        Iterables.concat(
+            Iterables.transform(
+                byTable.values(),
+                owners ->
+                    owners.size() == 1 ? owners.getFirst() : Iterables.mergeSorted(owners, ORDER))),
+        size);
+  }
+
+  /** Returns the rules of some parts that are in one state. It visits the {@link #notAdded}. */
+  public Collection<FlowEntry> select(Predicate<Part> isWanted, FlowState state) {
+    List<FlowEntry> others =
+        notAdded().stream().filter(entry -> isWanted.test(Part.of(entry))).toList();
+    if (state != FlowState.ADDED) {
+      return others.stream().filter(entry -> entry.state() == state).toList();
+    }
+    Collection<FlowEntry> all = select(isWanted);
+    return new Selection(
+        Iterables.filter(all, entry -> entry.state() == state), all.size() - others.size());
+  }
+
+  @Override
+  public RuleIndex with(FlowKey key, FlowEntry entry) {
+    Hashed hashed = new Hashed(key);
+    FlowEntry old = byKey.get(hashed);
+    Part part = Part.of(entry);
+    boolean keepsPlace = old == null || (part.equals(Part.of(old)) && compare(old, entry) == 0);
+    var others = keepsPlace ? parts : partsWithout(old);
+    var stillNotAdded = old == null ? notAdded : notAddedWithout(old);
+    return new RuleIndex(
+        byKey.plus(hashed, entry),
+        others.plus(part, others.getOrDefault(part, NO_ENTRIES).plus(entry, entry)),
+        entry.state() == FlowState.ADDED ? stillNotAdded : stillNotAdded.plus(entry, entry));
+  }
+
+  @Override
+  public RuleIndex without(FlowKey key) {
+    Hashed hashed = new Hashed(key);
+    FlowEntry old = byKey.get(hashed);
+    return old == null
+        ? this
+        : new RuleIndex(byKey.minus(hashed), partsWithout(old), notAddedWithout(old));
+  }
+
+  private TreePMap<Part, TreePMap<FlowEntry, FlowEntry>> partsWithout(FlowEntry entry) {
+    Part part = Part.of(entry);
+    TreePMap<FlowEntry, FlowEntry> rest = parts.get(part).minus(entry);
+    return rest.isEmpty() ? parts.minus(part) : parts.plus(part, rest);
+  }
+
+  private TreePMap<FlowEntry, FlowEntry> notAddedWithout(FlowEntry entry) {
+    return entry.state() == FlowState.ADDED ? notAdded : notAdded.minus(entry);
+  }
+
+  private static final class Selection extends AbstractCollection<FlowEntry> {
+    private final Iterable<FlowEntry> entries;
+    private final int size;
+
+    Selection(Iterable<FlowEntry> entries, int size) {
+      this.entries = entries;
+      this.size = size;
+    }
+
+    @Override
+    public Iterator<FlowEntry> iterator() {
+      return Iterators.unmodifiableIterator(entries.iterator());
+    }
+
+    @Override
+    public int size() {
+      return size;
+    }
+  }
+}
