@@ -10,4 +10,9 @@ import io.vantage.annotation.PublicApi;
 public record SwitchDescription(
     String manufacturer, String hardware, String software, String serialNumber, String datapath) {
   public static final SwitchDescription UNKNOWN = new SwitchDescription("", "", "", "", "");
+
+  /** Returns whether this is Open vSwitch itself, and not a switch that emulates it. */
+  public boolean namesOpenVSwitch() {
+    return hardware.equals("Open vSwitch");
+  }
 }

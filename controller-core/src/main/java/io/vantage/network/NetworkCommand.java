@@ -2,6 +2,7 @@ package io.vantage.network;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Ordering;
 import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -19,6 +20,8 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Meter;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -457,7 +460,36 @@ public sealed interface NetworkCommand {
     }
   }
 
-  /** Reports what a switch did with the rules that were sent to it. */
+  /**
+   * Reports that a switch has carried out the changes of its rules with these revisions. A large
+   * change has consecutive revisions, so one span confirms it.
+   */
+  record ConfirmRevisions(DatapathId dpid, List<Span> added, List<Span> removed)
+      implements ForSwitch {
+    public ConfirmRevisions {
+      added = List.copyOf(added);
+      removed = List.copyOf(removed);
+    }
+
+    /** The revisions from {@code first} to {@code last}, including both. */
+    public record Span(long first, long last) {
+      public Span {
+        checkArgument(first <= last, "a span of revisions cannot go from %s to %s", first, last);
+      }
+
+      /** Returns the fewest spans that cover exactly these revisions. */
+      public static List<Span> covering(Collection<Long> revisions) {
+        List<Span> spans = new ArrayList<>();
+        for (long revision : Ordering.natural().sortedCopy(revisions)) {
+          boolean continues = !spans.isEmpty() && revision <= spans.getLast().last + 1;
+          spans.add(new Span(continues ? spans.removeLast().first : revision, revision));
+        }
+        return spans;
+      }
+    }
+  }
+
+  /** Reports the exceptions to {@link ConfirmRevisions}: rules that have failed or expired. */
   record ReportFlows(DatapathId dpid, List<Report<FlowKey>> reports) implements ForSwitch {
     public ReportFlows {
       reports = List.copyOf(reports);

@@ -29,11 +29,11 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
   private static final TreePMap<FlowEntry, FlowEntry> NO_ENTRIES = TreePMap.empty(ORDER);
 
   public static final RuleIndex EMPTY =
-      new RuleIndex(TreePMap.<Hashed, FlowEntry>empty(), TreePMap.empty(), NO_ENTRIES);
+      new RuleIndex(TreePMap.<Hashed, FlowEntry>empty(), TreePMap.empty(), TreePMap.empty());
 
   private final TreePMap<Hashed, FlowEntry> byKey;
   private final TreePMap<Part, TreePMap<FlowEntry, FlowEntry>> parts;
-  private final TreePMap<FlowEntry, FlowEntry> notAdded;
+  private final TreePMap<Long, FlowEntry> notAdded;
 
   /** Names the rules that one owner has in one table. */
   public record Part(int table, String owner) implements Comparable<Part> {
@@ -62,7 +62,7 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
   private RuleIndex(
       TreePMap<Hashed, FlowEntry> byKey,
       TreePMap<Part, TreePMap<FlowEntry, FlowEntry>> parts,
-      TreePMap<FlowEntry, FlowEntry> notAdded) {
+      TreePMap<Long, FlowEntry> notAdded) {
     this.byKey = byKey;
     this.parts = parts;
     this.notAdded = notAdded;
@@ -103,9 +103,19 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
     return select(part -> part.table == table);
   }
 
-  /** Returns the rules that are pending or have failed. */
+  /** Returns the rules that are pending or have failed, by revision. No two rules share one. */
   public Collection<FlowEntry> notAdded() {
     return notAdded.values();
+  }
+
+  public Collection<FlowEntry> notAdded(long firstRevision, long lastRevision) {
+    return notAdded.subMap(firstRevision, true, lastRevision, true).values();
+  }
+
+  /** Returns whether a revision is the pending removal of a rule. */
+  public boolean isRemoval(long revision) {
+    FlowEntry entry = notAdded.get(revision);
+    return entry != null && entry.state() == FlowState.PENDING_REMOVE;
   }
 
   public Collection<FlowEntry> select(Predicate<Part> isWanted) {
@@ -133,7 +143,7 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
     List<FlowEntry> others =
         notAdded().stream().filter(entry -> isWanted.test(Part.of(entry))).toList();
     if (state != FlowState.ADDED) {
-      return others.stream().filter(entry -> entry.state() == state).toList();
+      return others.stream().filter(entry -> entry.state() == state).sorted(ORDER).toList();
     }
     Collection<FlowEntry> all = select(isWanted);
     return new Selection(
@@ -151,7 +161,9 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
     return new RuleIndex(
         byKey.plus(hashed, entry),
         others.plus(part, others.getOrDefault(part, NO_ENTRIES).plus(entry, entry)),
-        entry.state() == FlowState.ADDED ? stillNotAdded : stillNotAdded.plus(entry, entry));
+        entry.state() == FlowState.ADDED
+            ? stillNotAdded
+            : stillNotAdded.plus(entry.revision(), entry));
   }
 
   @Override
@@ -169,8 +181,8 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
     return rest.isEmpty() ? parts.minus(part) : parts.plus(part, rest);
   }
 
-  private TreePMap<FlowEntry, FlowEntry> notAddedWithout(FlowEntry entry) {
-    return entry.state() == FlowState.ADDED ? notAdded : notAdded.minus(entry);
+  private TreePMap<Long, FlowEntry> notAddedWithout(FlowEntry entry) {
+    return entry.state() == FlowState.ADDED ? notAdded : notAdded.minus(entry.revision());
   }
 
   private static final class Selection extends AbstractCollection<FlowEntry> {

@@ -12,6 +12,7 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Match;
 import io.vantage.model.text.MatchText;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +93,15 @@ class RuleIndexTest {
       assertThat(index.size()).isEqualTo(model.size());
       assertSelects(index.inTable(1), model, entry -> entry.rule().table() == 1);
       assertSelects(index.ownedBy("b"), model, entry -> entry.rule().owner().equals("b"));
-      assertSelects(index.notAdded(), model, entry -> entry.state() != FlowState.ADDED);
+      assertThat(List.copyOf(index.notAdded(10, 300)))
+          .isEqualTo(
+              model.values().stream()
+                  .filter(entry ->
+                      entry.state() != FlowState.ADDED
+                          && entry.revision() >= 10
+                          && entry.revision() <= 300)
+                  .sorted(Comparator.comparingLong(FlowEntry::revision))
+                  .toList());
       assertSelects(
           index.select(part -> part.table() > 0, drawn.state()),
           model,

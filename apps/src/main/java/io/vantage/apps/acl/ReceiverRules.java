@@ -90,6 +90,7 @@ record ReceiverRules(
 
   List<FlowRule> all() {
     List<FlowRule> all = new ArrayList<>(recheck());
+    rememberRechecked().forEach(rule -> all.add(rule.build()));
     List<Endpoint> denied = deniedReceivers(rules);
     UnknownReceivers unknown = UnknownReceivers.among(denied, topology);
     List<ConnectPoint> guarded = new ArrayList<>();
@@ -106,7 +107,7 @@ record ReceiverRules(
       }
     }
     all.add(ReceiverChecks.delivery(sw.id(), PortNumbers.FLOOD, /* isEdge= */ false));
-    if (sw.description().hardware().equals("Open vSwitch")) { // Emulated switches lack this port.
+    if (sw.description().namesOpenVSwitch()) { // Emulated switches lack this port.
       all.add(ReceiverChecks.delivery(sw.id(), PortNumbers.NORMAL, /* isEdge= */ true));
     }
     all.add(pass(Stage.RECEIVERS, ReceiverChecks.PASS_PRIORITY, Match.ANY).build());
@@ -144,8 +145,7 @@ record ReceiverRules(
                 Match.of(Frames.isOwn(Field.ETH_SRC))),
             Neighbours.DISCOVERY.stream())
         .forEach(match -> others.add(pass(Stage.RECHECK, ABOVE_LIST + 1, match)));
-    for (MatchField family :
-        rules.stream().anyMatch(AccessRule::onlyReplies) ? FAMILIES : List.<MatchField>of()) {
+    for (MatchField family : trackedFamilies()) {
       others.add(
           rule(
                   Stage.RECHECK,
@@ -157,6 +157,22 @@ record ReceiverRules(
     }
     return Stream.concat(list.rules().stream(), others.stream().map(FlowRule.Builder::build))
         .toList();
+  }
+
+  private List<MatchField> trackedFamilies() {
+    return rules.stream().anyMatch(AccessRule::onlyReplies) ? FAMILIES : List.of();
+  }
+
+  /** The first table has not seen such a connection, for example because it came in a tunnel. */
+  private Stream<FlowRule.Builder> rememberRechecked() {
+    MatchField isRechecked = PolicyRegister.has(Flag.LOOKED_UP, true).field();
+    return trackedFamilies().stream()
+        .map(family ->
+            rule(Stage.RECEIVERS, ABOVE_LIST + 5, Match.of(family, WHOLE, isRechecked))
+                .actions(
+                    Flag.LOOKED_UP.set(false),
+                    Tracking.REMEMBER,
+                    new Action.Resubmit(sw.table(Stage.RECEIVERS))));
   }
 
   private List<FlowRule> listAt(List<ConnectPoint> ports, UnknownReceivers unknown) {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +45,9 @@ public final class Neighbours {
   private final InternalContext context;
   private final ExpiringSet<ProbeKey> recentProbes;
 
+  /** The hosts that have just answered a probe, each with only that address. */
+  private final ExpiringSet<Host> confirmed;
+
   /**
    * The key for rate-limiting probes, which are ARP requests or neighbour solicitations. A host is
    * probed for only one IPv4 and one IPv6 address at a time, because a router sends packets from
@@ -54,6 +58,7 @@ public final class Neighbours {
   public Neighbours(InternalContext context) {
     this.context = context;
     this.recentProbes = new ExpiringSet<>(MAX_RECENT_PROBES, PROBE_INTERVAL, context::nanoTime);
+    this.confirmed = new ExpiringSet<>(MAX_RECENT_PROBES, PROBE_INTERVAL, context::nanoTime);
   }
 
   /** Returns the host that sent a frame at an edge port, with the address that the frame claims. */
@@ -121,16 +126,30 @@ public final class Neighbours {
     Optional<Host> owner =
         requestedAddress.flatMap(address -> findAddressOwner(address, frame.vlan(), requester));
     owner.ifPresent(host ->
-        context
-            .confirm(host, requestedAddress.get())
-            .thenAccept(confirmed -> {
-              if (confirmed) {
+        confirm(host, requestedAddress.get())
+            .thenAccept(isThere -> {
+              if (isThere) {
                 context.send(requester, answer(frame, host.mac()));
               } else {
                 from.flood(packet);
               }
             }));
     return owner.isPresent();
+  }
+
+  /** An answer counts for a second, so that many requests for one host cause one probe. */
+  private CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
+    Host probed = host.withAddresses(Set.of(address));
+    return confirmed.contains(probed)
+        ? CompletableFuture.completedFuture(true)
+        : context
+            .confirm(host, address)
+            .thenApply(answered -> {
+              if (answered) {
+                confirmed.renew(probed);
+              }
+              return answered;
+            });
   }
 
   /**

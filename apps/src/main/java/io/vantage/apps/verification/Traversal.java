@@ -158,8 +158,15 @@ final class Traversal {
       giveUp(
           "a rule gives it the MAC address of the host at " + port + ", which may not pass it on");
     } else {
-      // Of several copies, the one with the address that the sender has used gets the reply.
-      if (delivery.filter(earlier -> earlier.packet().dst().equals(before.dst())).isEmpty()) {
+      // Of several copies, the one with the address and port that the sender has used counts.
+      boolean isIntact =
+          now.dst().equals(before.dst())
+              && now.transport().equals(before.transport())
+              && delivery
+                  .filter(earlier -> earlier.packet().transport().equals(before.transport()))
+                  .isEmpty();
+      if (isIntact
+          || delivery.filter(earlier -> earlier.packet().dst().equals(before.dst())).isEmpty()) {
         delivery = Optional.of(new Trace.Delivery(receiver, now));
       }
       arrivals.add(

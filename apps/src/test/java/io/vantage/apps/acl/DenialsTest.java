@@ -260,6 +260,20 @@ class DenialsTest {
     assertThat(sender.count("tcp")).isEqualTo(1);
   }
 
+  @Test
+  void shouldPassTheReplyToARequestThatHasComeThroughATunnel() {
+    build(new Forwarding(), "allow reply", "deny dst=h1");
+    addRule(1, "tcp,in_port=9,actions=push_mpls:0x8847,output:2");
+    addRule(2, "mpls,actions=pop_mpls:0x0800,output:9");
+
+    sendTcp(denied, sender, "syn|ack");
+    assertThat(sender.count("tcp")).isZero();
+
+    sendTcp(sender, denied, "syn");
+    sendTcp(denied, sender, "syn|ack");
+    assertThat(sender.count("tcp")).isEqualTo(1);
+  }
+
   private void sendTcp(FakeHost from, FakeHost to, String flags) {
     byte[] packet =
         Frames.ipv4(MatchField.TCP.number(), from.address(), to.address(), 20)

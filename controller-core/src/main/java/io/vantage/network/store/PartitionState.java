@@ -8,6 +8,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.Meter;
@@ -29,6 +30,7 @@ import io.vantage.network.NetworkCommand.InitializeConfiguration;
 import io.vantage.network.NetworkCommand.RaiseGeneration;
 import io.vantage.network.NetworkCommand.ReleaseSwitch;
 import io.vantage.network.NetworkCommand.RemoveConfiguration;
+import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.NetworkCommand.StageSwitch;
 import io.vantage.network.NetworkCommand.UndrainReplica;
@@ -135,6 +137,7 @@ final class PartitionState {
         143, NetworkCommand.AddAppFlows.class, c -> addFlowsOfApp(c.dpid(), c.rules(), c.apps()));
     register(30, NetworkCommand.RemoveFlows.class, c -> flows.remove(c.dpid(), c.keys()));
     register(31, NetworkCommand.ReportFlows.class, c -> flows.report(c.dpid(), c.reports()));
+    register(191, NetworkCommand.ConfirmRevisions.class, this::confirm);
     register(32, NetworkCommand.PutGroup.class, c -> groups.add(c.dpid(), List.of(c.group())));
     register(33, NetworkCommand.RemoveGroup.class, c -> groups.remove(c.dpid(), List.of(c.id())));
     register(34, NetworkCommand.ReportGroups.class, c -> groups.report(c.dpid(), c.reports()));
@@ -171,6 +174,20 @@ final class PartitionState {
             .map(migration::apply)
             .toList());
     flows.remove(dpid, old.stream().map(FlowRule::key).filter(key -> !stay.contains(key)).toList());
+  }
+
+  private void confirm(NetworkCommand.ConfirmRevisions command) {
+    RuleIndex rules = flows.of(command.dpid());
+    Stream<Report<FlowKey>> added =
+        command.added().stream()
+            .flatMap(span -> rules.notAdded(span.first(), span.last()).stream())
+            .map(entry -> Report.added(entry.rule().key(), entry.revision()));
+    Stream<Report<FlowKey>> removed =
+        command.removed().stream()
+            .flatMap(span -> rules.notAdded(span.first(), span.last()).stream())
+            .filter(entry -> entry.state() == FlowState.PENDING_REMOVE)
+            .map(entry -> Report.removed(entry.rule().key(), entry.revision()));
+    flows.report(command.dpid(), Stream.concat(added, removed).toList());
   }
 
   private void addFlowsOfApp(DatapathId dpid, List<FlowRule> rules, List<String> apps) {

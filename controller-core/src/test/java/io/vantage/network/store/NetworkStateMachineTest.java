@@ -24,6 +24,7 @@ import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Meter;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.ConfirmRevisions.Span;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkEvent.Change;
@@ -37,6 +38,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -449,6 +451,30 @@ class NetworkStateMachineTest {
             new NetworkEvent.FlowChanged(
                 Change.REMOVED,
                 new FlowEntry(rule, FlowState.PENDING_REMOVE, FailureCause.NONE, "", removed)));
+  }
+
+  @Test
+  void shouldConfirmOnlyTheLatestRevisionsInItsSpans() {
+    List<FlowRule> rules = List.of(rule(1, 1), rule(2, 1), rule(3, 1), rule(4, 1), rule(5, 1));
+    assertDone(P1, new NetworkCommand.AddFlows(A, rules));
+    long first = entry(rules.getFirst()).revision();
+    assertDone(P1, add(rule(2, 2)));
+    assertDone(P1, new NetworkCommand.RemoveFlows(A, List.of(rule(3, 1).key(), rule(4, 1).key())));
+
+    assertDone(
+        P1,
+        new NetworkCommand.ConfirmRevisions(
+            A,
+            List.of(new Span(first, first + 3), new Span(first + 6, first + 7)),
+            List.of(new Span(first + 4, first + 6))));
+
+    assertThat(rules.stream().map(rule -> view.flow(rule.key()).map(FlowEntry::state)))
+        .containsExactly(
+            Optional.of(FlowState.ADDED),
+            Optional.of(FlowState.PENDING_ADD),
+            Optional.empty(),
+            Optional.of(FlowState.PENDING_REMOVE),
+            Optional.of(FlowState.PENDING_ADD));
   }
 
   @Test

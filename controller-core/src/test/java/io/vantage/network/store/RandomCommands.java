@@ -14,6 +14,7 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Meter;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.ConfirmRevisions.Span;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.StateKey;
 import io.vantage.network.TestNetwork;
@@ -65,7 +66,8 @@ final class RandomCommands {
           new NetworkCommand.AddFlows(
               dpid, IntStream.rangeClosed(0, random.nextInt(4)).mapToObj(i -> rule(dpid)).toList());
       case 14 -> new NetworkCommand.RemoveFlows(dpid, List.of(rule(dpid).key()));
-      case 15, 16 ->
+      case 15 -> new NetworkCommand.ConfirmRevisions(dpid, spans(), spans());
+      case 16 ->
           new NetworkCommand.ReportFlows(
               dpid, List.of(report(rule(dpid).key()), report(rule(dpid).key())));
       case 17 ->
@@ -108,6 +110,10 @@ final class RandomCommands {
         .match(Field.IN_PORT.is(1 + random.nextInt(2)))
         .output(1 + random.nextInt(2))
         .build();
+  }
+
+  private List<Span> spans() {
+    return Span.covering(random.longs(8, 1, 60).boxed().toList());
   }
 
   private <K> Report<K> report(K key) {

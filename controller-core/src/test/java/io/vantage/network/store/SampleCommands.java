@@ -29,6 +29,7 @@ import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.Nat;
 import io.vantage.network.Fence;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.ConfirmRevisions.Span;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.StateKey;
 import io.vantage.network.SwitchImage;
@@ -61,7 +62,8 @@ final class SampleCommands {
             declared(),
             decisions(),
             migrations(),
-            pauses())
+            pauses(),
+            confirmations())
         .flatMap(List::stream)
         .toList();
   }
@@ -126,6 +128,12 @@ final class SampleCommands {
     return List.of(
         new NetworkCommand.AddFlows(
             SWITCH, List.of(FlowRule.on(SWITCH).actions(new Action.Pause()).build())));
+  }
+
+  private static List<NetworkCommand> confirmations() {
+    return List.of(
+        new NetworkCommand.ConfirmRevisions(
+            SWITCH, Span.covering(List.of(5L, 1L, 2L)), Span.covering(List.of(7L))));
   }
 
   private static List<NetworkCommand> conditional() {

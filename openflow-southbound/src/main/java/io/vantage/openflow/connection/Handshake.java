@@ -268,7 +268,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
           SwitchDescription description =
               Iterables.getFirst(descriptions.join(), SwitchDescription.UNKNOWN);
           connection.incoming.reportsLiveness = reportsLiveness(description);
-          connection.incoming.hasPacketInFormats = description.hardware().equals("Open vSwitch");
+          connection.incoming.hasPacketInFormats = description.namesOpenVSwitch();
           found.forEach(this::apply);
           complete(
               features,
@@ -281,7 +281,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   /** Open vSwitch has set the flag OFPPS_LIVE since version 2.8. */
   private static boolean reportsLiveness(SwitchDescription description) {
-    return description.hardware().equals("Open vSwitch")
+    return description.namesOpenVSwitch()
         && description.software().matches("(2\\.([89]|\\d\\d)|[3-9])\\..*");
   }
 

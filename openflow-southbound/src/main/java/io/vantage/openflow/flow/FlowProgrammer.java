@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.DesiredKey;
@@ -283,12 +284,17 @@ public final class FlowProgrammer {
               && !refusesBundles
               && context.channel().hasBundles();
       List<FlowLedger.Change> changes =
-          ledger.take(wantsBundle ? window.roomForBundle() : window.room());
+          ledger.take(wantsBundle ? window.roomForBundle(isOpenVSwitch()) : window.room());
       if (changes.isEmpty()) {
         return;
       }
       send(changes, wantsBundle && changes.get(0).key() instanceof FlowKey);
     }
+  }
+
+  private boolean isOpenVSwitch() {
+    SwitchInfo sw = view.topology().switches().get(dpid);
+    return sw != null && sw.description().namesOpenVSwitch();
   }
 
   /**

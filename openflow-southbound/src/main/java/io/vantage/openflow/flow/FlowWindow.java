@@ -14,6 +14,7 @@ final class FlowWindow {
   private static final int INITIAL_SIZE = 32;
   private static final int MIN_SIZE = 4;
   private static final int MAX_SIZE = 1000;
+  private static final int SOFTWARE_BUNDLE = 2000;
 
   /**
    * The number of batches per window, so that the switch has work while a confirmation is on its
@@ -55,9 +56,16 @@ final class FlowWindow {
     return inFlight + batch <= limit ? batch : 0;
   }
 
-  /** Returns the maximum size of a batch that is sent alone, or 0 if it must wait. */
-  int roomForBundle() {
-    return inFlight == 0 && room() > 0 ? limit : 0;
+  /**
+   * Returns the maximum size of a batch that is sent alone, or 0 if it must wait.
+   *
+   * @param isSoftware whether the switch is known to be quick, so that it needs no slow start
+   */
+  int roomForBundle(boolean isSoftware) {
+    if (inFlight > 0) {
+      return 0;
+    }
+    return isSoftware ? SOFTWARE_BUNDLE : room() > 0 ? limit : 0;
   }
 
   /**

@@ -10,8 +10,11 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.ConfirmRevisions;
+import io.vantage.network.NetworkCommand.ConfirmRevisions.Span;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkView;
+import io.vantage.network.RuleIndex;
 import io.vantage.network.UnknownSwitchException;
 import io.vantage.network.UserTables;
 import io.vantage.network.store.NetworkCommands;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class ReportOutbox {
   private static final Logger LOG = LoggerFactory.getLogger(ReportOutbox.class);
 
-  private static final int MAX_BATCH_SIZE = 500;
+  private static final int MAX_BATCH_SIZE = 2_000;
   private static final long QUIET_MILLIS = 3_000;
 
   private final SwitchContext context;
@@ -164,14 +167,26 @@ final class ReportOutbox {
     List<Report<FlowKey>> rules = new ArrayList<>();
     List<Report<Integer>> groups = new ArrayList<>();
     List<Report<Integer>> meters = new ArrayList<>();
+    List<Long> added = new ArrayList<>();
+    List<Long> removed = new ArrayList<>();
+    RuleIndex stored = context.network().view().rules(context.dpid());
     for (Report<DesiredKey> report : reports) {
       if (report.key() instanceof Resource.Key key) {
         (key.isGroup() ? groups : meters).add(withKey(report, key.id()));
+      } else if (report.state() == FlowState.ADDED) {
+        added.add(report.revision());
+      } else if (report.state() == FlowState.PENDING_REMOVE
+          && stored.isRemoval(report.revision())) {
+        removed.add(report.revision());
       } else {
         rules.add(withKey(report, (FlowKey) report.key()));
       }
     }
     List<NetworkCommand.ForSwitch> commands = new ArrayList<>(NetworkCommands.reportFlows(rules));
+    if (!added.isEmpty() || !removed.isEmpty()) {
+      commands.add(
+          new ConfirmRevisions(context.dpid(), Span.covering(added), Span.covering(removed)));
+    }
     if (!groups.isEmpty()) {
       commands.add(new NetworkCommand.ReportGroups(context.dpid(), groups));
     }
