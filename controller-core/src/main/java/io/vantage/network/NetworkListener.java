@@ -2,6 +2,7 @@ package io.vantage.network;
 
 import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
+import java.util.ListIterator;
 
 /** A subscriber to changes of the network's state. */
 @FunctionalInterface
@@ -15,4 +16,15 @@ public interface NetworkListener {
    *     index. For {@link NetworkEvent.PartitionRestored}, it is the last index in the snapshot.
    */
   void onEvent(PartitionId partition, long index, NetworkEvent event);
+
+  /**
+   * Handles the events of one command. If it throws, it is called again with the remaining ones.
+   *
+   * @hidden
+   */
+  default void onEvents(PartitionId partition, long index, ListIterator<NetworkEvent> events) {
+    while (events.hasNext()) {
+      onEvent(partition, index, events.next());
+    }
+  }
 }

@@ -55,7 +55,10 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
 
     @Override
     public int compareTo(Hashed other) {
-      return hash == other.hash ? key.compareTo(other.key) : Integer.compare(hash, other.hash);
+      if (hash != other.hash) {
+        return Integer.compare(hash, other.hash);
+      }
+      return key.equals(other.key) ? 0 : key.compareTo(other.key);
     }
   }
 

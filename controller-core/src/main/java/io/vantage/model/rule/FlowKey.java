@@ -31,6 +31,15 @@ public record FlowKey(DatapathId dpid, int table, int priority, Match match)
     return ORDER.compare(this, other);
   }
 
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof FlowKey key
+        && table == key.table
+        && priority == key.priority
+        && dpid.value() == key.dpid.value()
+        && (match == key.match || match.fields().equals(key.match.fields()));
+  }
+
   /**
    * Returns the hash code. This method is written by hand, because the generated method is slow
    * until the JIT has compiled it, for example while a snapshot is loaded.

@@ -4,6 +4,8 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
+import java.util.List;
+import java.util.ListIterator;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +24,20 @@ final class Listeners {
     return () -> all.remove(listener);
   }
 
-  void publish(PartitionId partition, long index, NetworkEvent event) {
+  void publish(PartitionId partition, long index, List<NetworkEvent> events) {
     for (NetworkListener listener : all) {
-      try {
-        listener.onEvent(partition, index, event);
-      } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-        log.error("{}: listener failed on {} at index {}", partition, event, index, e);
+      ListIterator<NetworkEvent> rest = events.listIterator();
+      while (rest.hasNext()) {
+        try {
+          listener.onEvents(partition, index, rest);
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+          log.error(
+              "{}: listener failed on {} at index {}",
+              partition,
+              events.get(rest.previousIndex()),
+              index,
+              e);
+        }
       }
     }
   }

@@ -80,7 +80,7 @@ public final class NetworkStateMachine implements StateMachine {
       // No release can read the command at this level, so every replica skips it.
       throw new IllegalArgumentException(e.getMessage(), e);
     } finally {
-      pendingEvents.forEach(event -> listeners.publish(partition, index, event));
+      listeners.publish(partition, index, List.copyOf(pendingEvents));
       pendingEvents.clear();
     }
     return result instanceof CommandResult.Done ? DONE : NetworkTypes.CODEC.encode(result);
@@ -126,6 +126,6 @@ public final class NetworkStateMachine implements StateMachine {
         .values()
         .forEach(restoredMove -> copies.onMoveStateChanged(partition, restoredMove));
     copies.changedAll();
-    listeners.publish(partition, index, new NetworkEvent.PartitionRestored(partition));
+    listeners.publish(partition, index, List.of(new NetworkEvent.PartitionRestored(partition)));
   }
 }

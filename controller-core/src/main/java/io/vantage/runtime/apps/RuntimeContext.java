@@ -286,11 +286,7 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   }
 
   private NetworkView.Subscription subscribe(NetworkListener listener) {
-    NetworkListener counted =
-        (partition, index, event) -> {
-          app.events.increment();
-          app.callSafely("an event", () -> listener.onEvent(partition, index, event));
-        };
+    NetworkListener counted = new GuardedListener(app, listener);
     return registrations.track(
         app.isolated ? app.thread.subscribe(view, counted) : view.subscribe(counted));
   }
