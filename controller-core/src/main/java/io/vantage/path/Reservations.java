@@ -39,6 +39,13 @@ public record Reservations(Map<Link, Long> mbps) {
   }
 
   public Reservations plus(Reservations other) {
-    return sum(Stream.of(this, other));
+    return other.mbps.isEmpty() ? this : sum(Stream.of(this, other));
+  }
+
+  /** Returns these reservations without some that they include. */
+  public Reservations minus(Reservations part) {
+    return part.mbps.isEmpty()
+        ? this
+        : new Reservations(Maps.transformEntries(mbps, (link, amount) -> amount - part.of(link)));
   }
 }

@@ -127,10 +127,10 @@ public final class Acl implements InternalApp {
     AtomicReference<List<Endpoint>> denied = new AtomicReference<>(List.of());
     Predicate<Host> matters =
         host ->
-            denied.get().stream().anyMatch(to -> to.includes(host))
-                || !UnknownReceivers.among(denied.get(), context.network().topology())
-                    .denied()
-                    .isEmpty()
+            denied.get().stream()
+                    .anyMatch(to ->
+                        to.includes(host)
+                            || UnknownReceivers.mayBeUnknown(to, context.network().topology()))
                 || context.network().topology().failedLinksFrom(host.location().dpid()).stream()
                     .anyMatch(link -> link.from().equals(host.location()));
     // A further host at a denied one's port needs its own frames, and limits what lines allow

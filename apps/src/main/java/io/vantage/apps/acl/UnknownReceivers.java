@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,15 +25,16 @@ import java.util.stream.Stream;
  *
  * @param denied the denied receivers that may include an unknown host
  */
-record UnknownReceivers(Topology topology, List<Endpoint> denied) {
+record UnknownReceivers(Topology topology, Set<Endpoint> denied) {
   private static final Set<Flag> FLAGS = EnumSet.of(Flag.NO_IPV4, Flag.NO_IPV6);
 
   static UnknownReceivers among(List<Endpoint> denied, Topology topology) {
     return new UnknownReceivers(
-        topology, denied.stream().filter(to -> mayBeUnknown(to, topology)).toList());
+        topology,
+        denied.stream().filter(to -> mayBeUnknown(to, topology)).collect(Collectors.toSet()));
   }
 
-  private static boolean mayBeUnknown(Endpoint to, Topology topology) {
+  static boolean mayBeUnknown(Endpoint to, Topology topology) {
     Optional<IpPrefix> single = to.prefix().filter(IpPrefix::isHost);
     return !to.isGroup()
         && to.hosts(topology).isEmpty()
@@ -60,7 +62,7 @@ record UnknownReceivers(Topology topology, List<Endpoint> denied) {
     for (Flag flag : flagsFor(to)) {
       marked = marked.and(flag, true);
     }
-    return Optional.of(marked.field()).filter(any -> denied.contains(to));
+    return denied.contains(to) ? Optional.of(marked.field()) : Optional.empty();
   }
 
   /** Selects the marked frames of DHCP, without which their receivers would never be known. */

@@ -10,6 +10,7 @@ import io.vantage.model.Link;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.ProtectedPorts;
+import io.vantage.network.StateKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.AppMap.Versioned;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IntentPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(IntentPlanner.class);
-  private static final int MAX_PUBLISHING = 64;
+  private static final int MAX_PUBLISHING = 256;
 
   /**
    * An intent moves to a better path only if it gains this fraction of its cost. By latency, it
@@ -57,6 +59,7 @@ final class IntentPlanner {
   private final AppMap<Optional<Intent>> intents;
   private final AppMap<IntentStatus> statuses;
   private final Runnable onProgress;
+  private final Runnable onPublished;
   private final Map<String, ManagedIntent> managedIntents = new TreeMap<>();
 
   /**
@@ -82,6 +85,9 @@ final class IntentPlanner {
    */
   private final Map<IntentId, DesiredRules> unclaimed;
 
+  /** The sum of the bandwidth that the managed intents have reserved. */
+  private Reservations reserved = Reservations.NONE;
+
   private final IntentRules rules;
   private Topology topology;
   private Set<ConnectPoint> protectedPorts;
@@ -97,19 +103,22 @@ final class IntentPlanner {
    * @param intents the stored intents. A value is {@code Optional.empty()} if it cannot be decoded.
    *     The rules of such an intent stay as they are
    * @param onProgress is called on any thread when {@link #update} has something to do
+   * @param onPublished is called on any thread when {@link #publishStatuses} can go on
    */
   IntentPlanner(
       InternalContext context,
       AppMap<Optional<Intent>> intents,
       AppMap<IntentStatus> statuses,
       IntentRules rules,
-      Runnable onProgress) {
+      Runnable onProgress,
+      Runnable onPublished) {
     this.rules = rules;
     this.unclaimed = rules.takeOver();
     this.context = context;
     this.intents = intents;
     this.statuses = statuses;
     this.onProgress = onProgress;
+    this.onPublished = onPublished;
     this.topology = context.network().topology();
     this.protectedPorts = ProtectedPorts.all(context.network());
     this.nextReviewNanos = context.nanoTime() + REVIEW_INTERVAL.toNanos();
@@ -121,7 +130,7 @@ final class IntentPlanner {
    * and then the rest. This order lets working intents keep their bandwidth.
    */
   private void takeOver() {
-    for (String key : intents.all().keySet()) {
+    for (String key : keysOf(Intents.MAP)) {
       intents
           .versioned(key)
           .flatMap(entry -> readable(key, entry))
@@ -219,6 +228,7 @@ final class IntentPlanner {
     if (known.isPresent()
         && current.filter(e -> e.value().id().equals(known.get().id())).isEmpty()) {
       managedIntents.remove(key);
+      reserved = reserved.minus(known.get().reservations());
       known.get().withdraw();
       unfinished.add(known.get());
       resourcesReleased = true;
@@ -295,7 +305,7 @@ final class IntentPlanner {
         previousRoutes,
         topology,
         LinkMetrics.of(context.network()),
-        bandwidthReservedByOthers(managed),
+        reserved.minus(managed.reservations()),
         protectedPorts);
   }
 
@@ -346,6 +356,7 @@ final class IntentPlanner {
     claim(managed, result.desiredState().rules());
     Reservations before = managed.reservations();
     boolean needsUpdate = managed.setCompilation(result, topology);
+    reserved = reserved.minus(before).plus(managed.reservations());
     resourcesReleased |= !before.mbps().isEmpty() && !before.equals(managed.reservations());
     if (needsUpdate) {
       unfinished.add(managed);
@@ -354,14 +365,6 @@ final class IntentPlanner {
       unfinished.remove(managed);
     }
     dirtyStatuses.add(managed.key);
-  }
-
-  /** Returns the bandwidth reserved by all other intents. */
-  private Reservations bandwidthReservedByOthers(ManagedIntent managed) {
-    return Reservations.sum(
-        managedIntents.values().stream()
-            .filter(each -> each != managed)
-            .map(ManagedIntent::reservations));
   }
 
   private void advance(ManagedIntent managed) {
@@ -379,19 +382,25 @@ final class IntentPlanner {
 
   /** Marks the statuses of deleted intents for removal. */
   private void markStatusesOfDeletedIntents() {
-    Set<String> keys = intents.all().keySet();
-    statuses.all().keySet().stream().filter(key -> !keys.contains(key)).forEach(dirtyStatuses::add);
+    dirtyStatuses.addAll(Sets.difference(keysOf(Intents.STATUS_MAP), keysOf(Intents.MAP)));
+  }
+
+  /** Unlike {@link AppMap#all}, this decodes no value. */
+  private Set<String> keysOf(String map) {
+    return context.network().states(context.name(), StateKey.ofMap(map)).keySet();
   }
 
   /**
    * Commits the current status of the marked intents, with a limited number of commits in flight.
    * If a commit fails, the next review marks the intent again.
    */
-  private void publishStatuses() {
+  void publishStatuses() {
     publishing.values().removeIf(CompletableFuture::isDone);
-    for (String key : List.copyOf(dirtyStatuses)) {
-      if (publishing.size() < MAX_PUBLISHING && !publishing.containsKey(key)) {
-        dirtyStatuses.remove(key);
+    for (Iterator<String> keys = dirtyStatuses.iterator();
+        keys.hasNext() && publishing.size() < MAX_PUBLISHING; ) {
+      String key = keys.next();
+      if (!publishing.containsKey(key)) {
+        keys.remove();
         Optional<IntentStatus> status =
             Optional.ofNullable(managedIntents.get(key)).map(ManagedIntent::status);
         if (!status.equals(statuses.get(key))) {
@@ -400,7 +409,7 @@ final class IntentPlanner {
                   .map(current -> statuses.asLeader().put(key, current))
                   .orElseGet(() -> statuses.asLeader().remove(key));
           publishing.put(key, commit);
-          var _ = commit.whenComplete((done, error) -> onProgress.run());
+          var _ = commit.whenComplete((done, error) -> onPublished.run());
         }
       }
     }

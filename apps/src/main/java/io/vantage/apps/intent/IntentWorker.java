@@ -30,6 +30,7 @@ final class IntentWorker {
   private final InternalContext context;
   private final IntentRules rules;
   private final CoalescingTask planTask;
+  private final CoalescingTask publishTask;
   private final AppMap<Optional<Intent>> intents;
   private final AppMap<IntentStatus> statuses;
 
@@ -41,6 +42,7 @@ final class IntentWorker {
     this.context = context;
     rules = new IntentRules(context);
     planTask = CoalescingTask.paced(context, Duration.ZERO, this::plan);
+    publishTask = new CoalescingTask(context, Duration.ZERO, this::publish);
     nextTryNanos = context.nanoTime();
     intents =
         context.map(
@@ -73,6 +75,10 @@ final class IntentWorker {
     context.onClusterLeader(this::plan);
   }
 
+  private void publish() {
+    planner.filter(any -> context.leadsCluster()).ifPresent(IntentPlanner::publishStatuses);
+  }
+
   private void plan() {
     if (!context.leadsCluster()) {
       rules.handOver();
@@ -90,8 +96,9 @@ final class IntentWorker {
     Set<String> keys = new HashSet<>(changedKeys);
     changedKeys.removeAll(keys);
     IntentPlanner current =
-        before.orElseGet(
-            () -> new IntentPlanner(context, intents, statuses, rules, planTask::request));
+        before.orElseGet(() ->
+            new IntentPlanner(
+                context, intents, statuses, rules, planTask::request, publishTask::request));
     current.update(keys, haveDetoursChanged.getAndSet(false));
     planner = Optional.of(current);
     nextTryNanos = now;

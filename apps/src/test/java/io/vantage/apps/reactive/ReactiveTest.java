@@ -110,6 +110,21 @@ class ReactiveTest {
   }
 
   @Test
+  void shouldProbeAHostOnceASecondHoweverManyAskForIt() {
+    List<FakeHost> hosts = fabric.linear(3);
+    fabric.introduce(hosts.get(0), hosts.get(2));
+
+    for (int pause : List.of(400, 700, 0)) {
+      hosts.get(1).askFor(hosts.get(0));
+      fabric.advance(Duration.ofMillis(pause));
+    }
+    fabric.rest();
+
+    assertThat(hosts.get(1).heardArp(Arp.REPLY)).isEqualTo(3);
+    assertThat(hosts.get(0).heardArp(Arp.REQUEST)).isEqualTo(2);
+  }
+
+  @Test
   void shouldAnswerNeighbourSolicitationForKnownHost() {
     List<FakeHost> hosts = fabric.linear(2);
     FakeHost asker = hosts.get(0);

@@ -181,4 +181,14 @@ public record MatchField(Field field, long high, long value, long highMask, long
   public int hashCode() {
     return 31 * Long.hashCode(31 * (31 * high + value) + (mask ^ highMask)) + field.ordinal();
   }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof MatchField that
+        && field == that.field
+        && value == that.value
+        && mask == that.mask
+        && high == that.high
+        && highMask == that.highMask;
+  }
 }

@@ -39,6 +39,7 @@ public final class Names {
       Pattern.compile("(?<![\\w:@.])([0-9a-f]{16})(/\\d+)?\\b");
   private static final Pattern MAC_IN_TEXT =
       Pattern.compile("(?<= )([0-9a-f]{2}:){5}[0-9a-f]{2}(?![\\w:])");
+  private static final int ID_DIGITS = 16;
   private static final int MAX_CANDIDATES = 12;
 
   /** What can have a name. */
@@ -112,6 +113,9 @@ public final class Names {
    * s1-eth2} or {@code core/uplink}.
    */
   public String insertInto(String text) {
+    if (text.length() < ID_DIGITS) {
+      return text;
+    }
     return ID_IN_TEXT
         .matcher(text)
         .replaceAll(id -> {
@@ -135,7 +139,9 @@ public final class Names {
   /** Returns a rule whose purpose has names in place of the IDs of hosts, switches and ports. */
   public FlowRule insertInto(FlowRule rule) {
     String text = insertWithHostsInto(rule.purpose().text());
-    return rule.toBuilder().purpose(new Purpose(rule.purpose().kind(), text)).build();
+    return text.equals(rule.purpose().text())
+        ? rule
+        : rule.toBuilder().purpose(new Purpose(rule.purpose().kind(), text)).build();
   }
 
   /** Returns the ID that has a name. */

@@ -419,8 +419,8 @@ public final class FlowProgrammer {
   private void retryRefused() {
     for (FlowEntry entry : ledger.desiredRules()) {
       FlowKey key = entry.rule().key();
-      if (usesGroupOrMeter(ledger.asSentToSwitch(entry.rule()))
-          && (entry.state() != FlowState.ADDED || outbox.contains(key))) {
+      if ((entry.state() != FlowState.ADDED || outbox.contains(key))
+          && usesGroupOrMeter(ledger.asSentToSwitch(entry.rule()))) {
         ledger.repair(key);
       }
     }

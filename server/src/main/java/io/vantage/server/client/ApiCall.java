@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 
@@ -134,6 +135,9 @@ final class ApiCall {
     }
     try (stream) {
       JavaType result = Json.MAPPER.constructType(method.getGenericReturnType());
+      if (type == List.class) { // A long list is parsed while the replica still writes it.
+        return Json.MAPPER.readerFor(result).at("/" + Operation.listName(path)).readValue(stream);
+      }
       byte[] bytes = stream.readAllBytes();
       if (type == RawResponse.class) {
         if (bytes.length < connection.getContentLengthLong()) {
@@ -144,10 +148,13 @@ final class ApiCall {
         return new Tagged<>(
             connection.getHeaderField("ETag"),
             Json.MAPPER.readValue(bytes, result.containedType(0)));
-      } else if (type == List.class) {
-        return Json.MAPPER.readerFor(result).at("/" + Operation.listName(path)).readValue(bytes);
       }
       return Json.MAPPER.readValue(bytes, result);
+    } catch (JacksonException e) {
+      if (e.getCause() instanceof IOException broken) {
+        throw broken;
+      }
+      throw e;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.vantage.server.rest;
 
 import static java.util.function.Predicate.not;
 
+import com.google.common.collect.Lists;
 import io.vantage.apps.facts.Gateway;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
@@ -26,6 +27,7 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.supervisor.DesiredApp;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -34,10 +36,22 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
   @Override
   public List<IntentResponse> listIntents(Optional<IntentStatus.State> state) {
     Optional<String> appStopped = appStopped();
-    return store.all().values().stream()
-        .map(stored -> toResponse(stored, appStopped))
-        .filter(intent -> state.orElse(intent.state()) == intent.state())
-        .toList();
+    List<StateEntry> all = List.copyOf(store.all().values());
+    // Decoding is the main cost, so a page decodes only its own intents.
+    return Lists.transform(
+        state
+            .map(wanted -> all.stream().filter(stored -> isIn(wanted, stored)).toList())
+            .orElse(all),
+        stored -> toResponse(stored, appStopped));
+  }
+
+  /** An intent that cannot be read has failed, whatever its status says. */
+  private boolean isIn(IntentStatus.State wanted, StateEntry stored) {
+    boolean isReported = store.statusOf(stored).state() == wanted;
+    BooleanSupplier isReadable = () -> IntentCodec.decode(stored.value()).intent().isPresent();
+    return wanted == IntentStatus.State.FAILED
+        ? isReported || !isReadable.getAsBoolean()
+        : isReported && isReadable.getAsBoolean();
   }
 
   @Override

@@ -1,15 +1,18 @@
 package io.vantage.server.cli.base;
 
+import com.google.common.escape.Escaper;
+import com.google.common.escape.Escapers;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.util.regex.Pattern;
+import java.util.HexFormat;
+import java.util.stream.IntStream;
 
 /**
  * Writes control characters as in JSON, except line breaks and tabs. Names come from switches,
  * hosts and apps, which must not be able to command the user's terminal.
  */
 public final class EscapingWriter extends Writer {
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+  private static final Escaper CONTROL_CHARACTERS = controlCharacters();
 
   private final PrintWriter target;
 
@@ -26,10 +29,17 @@ public final class EscapingWriter extends Writer {
     };
   }
 
+  private static Escaper controlCharacters() {
+    Escapers.Builder escapes = Escapers.builder();
+    IntStream.rangeClosed(0, 0xff)
+        .filter(each -> Character.isISOControl(each) && each != '\n' && each != '\t')
+        .forEach(each ->
+            escapes.addEscape((char) each, "\\u" + HexFormat.of().toHexDigits((char) each)));
+    return escapes.build();
+  }
+
   static String escape(String text) {
-    return CONTROL
-        .matcher(text)
-        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+    return CONTROL_CHARACTERS.escape(text);
   }
 
   @Override

@@ -27,7 +27,8 @@ public final class Table {
   public Table row(Object... cells) {
     rows.add(
         Stream.of(cells)
-            .map(cell -> EscapingWriter.escape(String.valueOf(cell).replaceAll("[\\n\\t]", " ")))
+            .map(cell ->
+                EscapingWriter.escape(String.valueOf(cell).replace('\n', ' ').replace('\t', ' ')))
             .toList());
     return this;
   }
@@ -50,10 +51,13 @@ public final class Table {
         && Ints.max(widths) > MIN_WRAPPED_WIDTH) {
       widths[Ints.indexOf(widths, Ints.max(widths))]--;
     }
-    shown.forEach(row -> printRow(new ArrayList<>(row), widths, out));
+    StringBuilder text = new StringBuilder();
+    shown.forEach(row -> printRow(new ArrayList<>(row), widths, text));
+    out.print(text.toString().toCharArray()); // A terminal would search a string for IDs again.
+    out.flush();
   }
 
-  private static void printRow(List<String> rest, int[] widths, PrintWriter out) {
+  private static void printRow(List<String> rest, int[] widths, StringBuilder out) {
     do {
       StringJoiner line = new StringJoiner(GAP);
       for (int column = 0; column < widths.length; column++) {
@@ -62,7 +66,7 @@ public final class Table {
         line.add(Strings.padEnd(cell.substring(0, end), widths[column], ' '));
         rest.set(column, cell.substring(end).stripLeading());
       }
-      out.println(line.toString().stripTrailing());
+      out.append(line.toString().stripTrailing()).append('\n');
     } while (!rest.stream().allMatch(String::isEmpty));
   }
 
