@@ -147,7 +147,11 @@ def await_paths(addresses: list[str], at: str = REPLICAS[0]) -> None:
     """Waits until the rules on the switches lead from each of these hosts to each other, as after a link has failed."""
     for source, target in itertools.permutations(addresses, 2):
         query = f"trace?from={source}&to={target}"
-        eventually(lambda q=query: cluster.request(at, q, timeout=30)["onSwitches"]["packet"]["arrives"], query, 60)
+        try:
+            eventually(lambda q=query: cluster.request(at, q, timeout=30)["onSwitches"]["packet"]["arrives"], query, 60)
+        except AssertionError as late:
+            seen = [cluster.request(at, path, timeout=30) for path in (query, "convergence", "alarms")]
+            raise AssertionError(f"{late}: {seen}") from None
 
 
 def host_process(name: str) -> str:

@@ -8,10 +8,12 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.topology.Topology;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -123,7 +125,18 @@ public interface NetworkView {
    *
    * @hidden
    */
-  SortedMap<String, StateEntry> states(String app, String collection);
+  default SortedMap<String, StateEntry> states(String app, String collection) {
+    SortedMap<String, StateEntry> all = new TreeMap<>();
+    entries(app, collection).forEach(entry -> all.put(entry.key().key(), entry));
+    return all;
+  }
+
+  /**
+   * Returns the same entries in the order of their keys, without copying them.
+   *
+   * @hidden
+   */
+  Collection<StateEntry> entries(String app, String collection);
 
   /**
    * Returns the partition that owns an entry of an app's state, which never changes. Keys are

@@ -1,16 +1,13 @@
 package io.vantage.network;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Iterators;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import java.util.AbstractCollection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,7 +129,7 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
             .add(part.getValue().values());
       }
     }
-    return new Selection(
+    return new Selection<>(
         Iterables.concat(
             Iterables.transform(
                 byTable.values(),
@@ -149,7 +146,7 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
       return others.stream().filter(entry -> entry.state() == state).sorted(ORDER).toList();
     }
     Collection<FlowEntry> all = select(isWanted);
-    return new Selection(
+    return new Selection<>(
         Iterables.filter(all, entry -> entry.state() == state), all.size() - others.size());
   }
 
@@ -186,25 +183,5 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
 
   private TreePMap<Long, FlowEntry> notAddedWithout(FlowEntry entry) {
     return entry.state() == FlowState.ADDED ? notAdded : notAdded.minus(entry.revision());
-  }
-
-  private static final class Selection extends AbstractCollection<FlowEntry> {
-    private final Iterable<FlowEntry> entries;
-    private final int size;
-
-    Selection(Iterable<FlowEntry> entries, int size) {
-      this.entries = entries;
-      this.size = size;
-    }
-
-    @Override
-    public Iterator<FlowEntry> iterator() {
-      return Iterators.unmodifiableIterator(entries.iterator());
-    }
-
-    @Override
-    public int size() {
-      return size;
-    }
   }
 }

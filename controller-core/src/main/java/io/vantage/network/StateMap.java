@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.vantage.cluster.PartitionId;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkCommand.RemoveState;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,11 @@ public record StateMap(Network network, String app, String name) {
   /** Returns all entries as applied on this replica, by key. */
   public Map<String, StateEntry> all() {
     return network.view().states(app, StateKey.ofMap(name));
+  }
+
+  /** Returns the same entries without copying them. */
+  public Collection<StateEntry> inOrder() {
+    return network.view().entries(app, StateKey.ofMap(name));
   }
 
   /**

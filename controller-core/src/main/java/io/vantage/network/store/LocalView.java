@@ -2,6 +2,7 @@ package io.vantage.network.store;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Iterables;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
@@ -12,16 +13,17 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.RuleIndex;
+import io.vantage.network.Selection;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import io.vantage.network.SwitchMove;
 import io.vantage.network.topology.Topology;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -230,16 +232,14 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public SortedMap<String, StateEntry> states(String app, String collection) {
-    SortedMap<String, StateEntry> all = new TreeMap<>();
-    for (PartitionId partition : dataPartitions()) {
-      stateMachine(partition)
-          .state()
-          .states
-          .of(app, collection)
-          .forEach(entry -> all.put(entry.key().key(), entry));
-    }
-    return all;
+  public Collection<StateEntry> entries(String app, String collection) {
+    List<Collection<StateEntry>> parts =
+        dataPartitions().stream()
+            .map(id -> stateMachine(id).state().states.of(app, collection))
+            .toList();
+    return new Selection<>(
+        Iterables.mergeSorted(parts, Comparator.comparing(entry -> entry.key().key())),
+        parts.stream().mapToInt(Collection::size).sum());
   }
 
   @Override

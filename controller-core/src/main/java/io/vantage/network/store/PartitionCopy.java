@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 record PartitionCopy(
     Map<DatapathId, MoveState> moveStates,
     Map<DatapathId, Contents> switches,
-    List<StateEntry> entries,
+    Collection<StateEntry> entries,
     Map<String, String> configuration) {
 
   /** A switch with its entries. */
@@ -56,7 +56,7 @@ record PartitionCopy(
               state.flows.of(id).all()));
     });
     return new PartitionCopy(
-        moveStates, switches, List.copyOf(state.states.all()), state.system.configuration());
+        moveStates, switches, state.states.all(), state.system.configuration());
   }
 
   /**

@@ -147,7 +147,7 @@ final class Snapshots {
             state.groups.capture(),
             state.meters.capture(),
             newestVersion > 0 ? List.of(new States(newestVersion)) : List.of(),
-            List.copyOf(state.states.all()),
+            state.states.all(),
             state.fences.all()));
   }
 

@@ -11,16 +11,14 @@ import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import org.pcollections.TreePMap;
 
 /**
  * Stores the state of apps in one partition. Only the apply thread writes, and any thread may read.
- * A read of several entries is not atomic.
+ * The returned collections are immutable, and cost no copy.
  */
 final class StateStore {
   /**
@@ -31,8 +29,11 @@ final class StateStore {
 
   static final long MAX_CHARACTERS_PER_APP = 16L << 20;
 
+  private static final String LAST_KEY =
+      Character.toString(Character.MAX_VALUE).repeat(StateKey.MAX_LENGTH);
+
   private final Consumer<NetworkEvent> events;
-  private final ConcurrentSkipListMap<StateKey, StateEntry> entries = new ConcurrentSkipListMap<>();
+  private volatile TreePMap<StateKey, StateEntry> entries = TreePMap.empty();
 
   /** The size of each app's state. Only the apply thread uses it. */
   private final Map<String, Size> sizes = new HashMap<>();
@@ -68,14 +69,9 @@ final class StateStore {
   }
 
   /** Returns the entries of one collection of an app. */
-  List<StateEntry> of(String app, String collection) {
-    return entriesFrom(
-        new StateKey(app, collection, ""),
-        key -> key.app().equals(app) && key.collection().equals(collection));
-  }
-
-  private List<StateEntry> entriesFrom(StateKey first, Predicate<StateKey> inRange) {
-    return entries.tailMap(first).values().stream().takeWhile(e -> inRange.test(e.key())).toList();
+  Collection<StateEntry> of(String app, String collection) {
+    StateKey first = new StateKey(app, collection, "");
+    return entries.subMap(first, true, new StateKey(app, collection, LAST_KEY), true).values();
   }
 
   /** Returns the newest version assigned. */
@@ -98,8 +94,9 @@ final class StateStore {
 
   void remove(StateKey key, long expected) {
     requireVersion(key, expected);
-    StateEntry removed = entries.remove(key);
+    StateEntry removed = entries.get(key);
     if (removed != null) {
+      entries = entries.minus(key);
       newestVersion++;
       sizes.compute(key.app(), (app, size) -> size.plus(removed, -1));
       events.accept(new NetworkEvent.StateChanged(Change.REMOVED, removed));
@@ -107,7 +104,8 @@ final class StateStore {
   }
 
   void forget(String app) {
-    entriesFrom(new StateKey(app, "", ""), key -> key.app().equals(app))
+    entries.tailMap(new StateKey(app, "", "")).values().stream()
+        .takeWhile(entry -> entry.key().app().equals(app))
         .forEach(entry -> remove(entry.key(), PutState.ANY_VERSION));
   }
 
@@ -138,7 +136,7 @@ final class StateStore {
   /** Puts an entry without an event. */
   void restore(StateEntry entry) {
     sizes.put(entry.key().app(), size(entry));
-    entries.put(entry.key(), entry);
+    entries = entries.plus(entry.key(), entry);
   }
 
   /** Returns the size of the app's state once the entry is in place. */

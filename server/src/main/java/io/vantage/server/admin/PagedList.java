@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * @param <E> the stored entries
  * @param <R> the responses
  */
-final class PagedList<E, R> extends AbstractList<R> {
+public final class PagedList<E, R> extends AbstractList<R> {
   private final List<Collection<E>> parts;
   private final Function<List<E>, List<R>> respond;
   private final int size;
@@ -28,7 +28,7 @@ final class PagedList<E, R> extends AbstractList<R> {
    * @param parts immutable collections that know their sizes, in order
    * @param respond returns one response for each entry of a page
    */
-  PagedList(List<Collection<E>> parts, Function<List<E>, List<R>> respond) {
+  public PagedList(List<Collection<E>> parts, Function<List<E>, List<R>> respond) {
     this.parts = parts;
     this.respond = respond;
     this.size = parts.stream().mapToInt(Collection::size).sum();

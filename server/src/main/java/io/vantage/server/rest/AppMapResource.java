@@ -1,13 +1,17 @@
 package io.vantage.server.rest;
 
+import com.google.common.collect.Lists;
 import io.vantage.network.NetworkCommand.PutState;
+import io.vantage.network.StateEntry;
 import io.vantage.network.StateMap;
 import io.vantage.server.admin.AppMaps;
 import io.vantage.server.admin.Await;
+import io.vantage.server.admin.PagedList;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.apps.AppMapApi;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,10 +20,14 @@ record AppMapResource(AppMaps maps) implements AppMapApi {
   @Override
   public List<MapEntryResponse> listEntries(Key app, Key map, Optional<String> key) {
     StateMap entries = maps.forReading(app.name(), map.name());
-    return key.map(one -> entries.get(one).stream())
-        .orElseGet(() -> entries.all().values().stream())
-        .map(entry -> new MapEntryResponse(entry.key().key(), entry.value(), entry.version()))
-        .toList();
+    Collection<StateEntry> selected =
+        key.isPresent() ? entries.get(key.get()).stream().toList() : entries.inOrder();
+    return new PagedList<>(
+        List.of(selected),
+        page ->
+            Lists.transform(
+                page,
+                entry -> new MapEntryResponse(entry.key().key(), entry.value(), entry.version())));
   }
 
   @Override
