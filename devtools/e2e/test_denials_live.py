@@ -244,3 +244,20 @@ def test_should_switch_normally_without_the_app_forwarding(ovs, app, settings):
         assert receivers(trial.send(sender, trial.datagram(sender, (VIRTUAL_MAC, VIRTUAL_IP)))) == [receiver]
         assert denied not in receivers(trial.send(receiver, trial.datagram(receiver, sender)))
         assert receivers(trial.send(sender, trial.datagram(sender, receiver))) == [receiver]
+
+
+def test_should_leave_the_broadcasts_of_other_senders_to_the_vlans_of_the_switch(ovs):
+    with Trial(ovs, seed=2, is_traceable=True) as trial:
+        sender, neighbour, stranger = trial.net.hosts
+        trial.discover()
+        for host, vlan in (sender, 10), (neighbour, 10), (stranger, 20):
+            ovs.run("ovs-vsctl", "set", "port", f"s1-eth{host.port}", f"tag={vlan}")
+        trial.start_policy("acl", {"rules": [f"deny src={neighbour.ip} dst=10.7.0.0/16"]})
+        trial.add_text(1, "actions=normal")
+        await_convergence()
+
+        trial.send(sender, trial.datagram(sender, GROUP_DESTINATIONS[0]))
+        eventually(trial.net.received, "the broadcast")
+        trial.drain()
+
+        assert [host for host, _ in trial.net.received()] == [neighbour]

@@ -28,6 +28,8 @@ public final class PolicyRegister {
     NO_IPV4,
     /** The same for IPv6, apart from link-local addresses. */
     NO_IPV6,
+    /** It helps a host to get an address, so the present output gets neither of these flags. */
+    CONFIGURES,
     /** The access list may not have seen it with its present addresses. */
     UNCHECKED,
     /** The caller of the {@link UserTables} waits to take it to table 5. */

@@ -11,6 +11,7 @@ import io.vantage.apps.policy.NormalPort;
 import io.vantage.apps.policy.Policy;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
+import io.vantage.model.IpPrefix;
 import io.vantage.model.layout.Stage;
 import io.vantage.network.ClosedSwitch;
 import io.vantage.network.NetworkEvent;
@@ -139,6 +140,12 @@ public final class Acl implements InternalApp {
         Input.events((event, outdated) -> {
           if (event instanceof NetworkEvent.HostChanged changed) {
             List<Host> versions = List.of(changed.host(), changed.before());
+            if (denied.get().stream()
+                .anyMatch(to ->
+                    to.prefix().filter(IpPrefix::isHost).isPresent()
+                        && versions.stream().anyMatch(to::includes))) {
+              outdated.request(); // While it is unknown, all switches must expect it.
+            }
             versions.stream()
                 .filter(host ->
                     Stream.concat(

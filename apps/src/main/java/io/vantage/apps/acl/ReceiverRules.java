@@ -116,7 +116,7 @@ record ReceiverRules(
       Streams.concat(
               guarded.isEmpty() ? Stream.empty() : exceptions(guarded, denied),
               marks(suspected, unknown),
-              insteadOfNormal(guarded),
+              guarded.isEmpty() ? insteadOfNormalFloods(unknown) : insteadOfNormal(),
               Neighbours.DISCOVERY.stream()
                   .map(match -> pass(Stage.RECEIVERS, ABOVE_LIST + 4, match)))
           .forEach(rule -> all.add(rule.build()));
@@ -244,26 +244,41 @@ record ReceiverRules(
                 rule(
                         Stage.RECEIVERS,
                         ABOVE_LIST + 3,
-                        UnknownReceivers.unmarked(port).and(MULTICAST))
+                        UnknownReceivers.unmarked(port.port()).and(MULTICAST))
                     .actions(
                         Stream.concat(unknown.marks(port).stream(), Stream.of(again)).toList())),
-        UnknownReceivers.dhcp()
+        UnknownReceivers.configuration()
             .filter(any -> !suspected.isEmpty())
-            .map(match -> pass(Stage.RECEIVERS, ABOVE_LIST + 4, match)));
+            .map(match ->
+                rule(Stage.RECEIVERS, ABOVE_LIST + 4, match.and(MULTICAST))
+                    .actions(Flag.CONFIGURES.set(true), again)));
   }
 
-  /**
-   * The switch's own flooding cannot leave out a port. It may keep the frames that are not IP, and,
-   * if no denied host is known here, those for single hosts.
-   */
-  private Stream<FlowRule.Builder> insteadOfNormal(List<ConnectPoint> guarded) {
+  /** If no denied host is known here, only the multicasts of denied senders must avoid "normal". */
+  private Stream<FlowRule.Builder> insteadOfNormalFloods(UnknownReceivers unknown) {
+    MatchField[] flooded =
+        UnknownReceivers.unmarked(PortNumbers.NORMAL)
+            .and(MULTICAST)
+            .fields()
+            .toArray(MatchField[]::new);
+    return rules.stream()
+        .filter(rule -> !rule.allow())
+        .flatMap(rule -> rule.traffic().directions().stream())
+        .filter(direction -> unknown.denied().contains(direction.dst()))
+        .map(direction ->
+            direction
+                .between(direction.src(), direction.dst().anyAddressOfSameVersion())
+                .withAnyProtocol())
+        .distinct()
+        .flatMap(senders -> senders.matches(policy.hosts, /* strict= */ false).stream())
+        .distinct()
+        .map(match ->
+            rule(Stage.RECEIVERS, ABOVE_LIST, match.and(flooded)).output(PortNumbers.FLOOD));
+  }
+
+  /** The switch's own flooding cannot leave out a port. It may keep the frames that are not IP. */
+  private Stream<FlowRule.Builder> insteadOfNormal() {
     Match normal = Match.of(PolicyRegister.leavesBy(PortNumbers.NORMAL).field());
-    if (guarded.isEmpty()) {
-      return FAMILIES.stream()
-          .map(family ->
-              rule(Stage.RECEIVERS, ABOVE_LIST, normal.and(family, MULTICAST))
-                  .output(PortNumbers.FLOOD));
-    }
     // The controller learns from ARP, so that it need not flood the first packet.
     return (normalPort.isInSwitches() ? FAMILIES.stream().map(normal::and) : Stream.of(normal))
         .map(match ->

@@ -46,10 +46,14 @@ record UnknownReceivers(Topology topology, Set<Endpoint> denied) {
     return denied.stream().anyMatch(to -> flags.containsAll(flagsFor(to)));
   }
 
-  /** Selects the frames that are to leave by a port, and lack its {@link #marks}. */
-  static Match unmarked(ConnectPoint port) {
-    PolicyRegister.Condition leaving = PolicyRegister.leavesBy(port.port());
-    return Match.of(leaving.and(Flag.NO_IPV4, false).and(Flag.NO_IPV6, false).field());
+  /** Selects the frames that are to leave by a port, and need its {@link #marks}. */
+  static Match unmarked(int port) {
+    return Match.of(
+        PolicyRegister.leavesBy(port)
+            .and(Flag.NO_IPV4, false)
+            .and(Flag.NO_IPV6, false)
+            .and(Flag.CONFIGURES, false)
+            .field());
   }
 
   List<Action> marks(ConnectPoint port) {
@@ -65,16 +69,16 @@ record UnknownReceivers(Topology topology, Set<Endpoint> denied) {
     return denied.contains(to) ? Optional.of(marked.field()) : Optional.empty();
   }
 
-  /** Selects the marked frames of DHCP, without which their receivers would never be known. */
-  static Stream<Match> dhcp() {
-    Match v4 =
-        Match.of(MatchField.IPV4, MatchField.UDP, PolicyRegister.has(Flag.NO_IPV4, true).field());
-    Match v6 =
-        Match.of(MatchField.IPV6, MatchField.UDP, PolicyRegister.has(Flag.NO_IPV6, true).field());
+  /** Selects DHCP and router advertisements, without which some hosts would never be known. */
+  static Stream<Match> configuration() {
+    Match v4 = Match.of(MatchField.IPV4, MatchField.UDP);
+    Match v6 = Match.of(MatchField.IPV6);
     return Stream.of(
-        v4.and(Field.UDP_SRC.is(68), Field.UDP_DST.is(67)),
-        v4.and(Field.UDP_SRC.is(67), Field.UDP_DST.is(68)),
-        v6.and(Field.UDP_SRC.is(546), Field.UDP_DST.is(547)));
+            v4.and(Field.UDP_SRC.is(68), Field.UDP_DST.is(67)),
+            v4.and(Field.UDP_SRC.is(67), Field.UDP_DST.is(68)),
+            v6.and(MatchField.UDP, Field.UDP_SRC.is(546), Field.UDP_DST.is(547)),
+            v6.and(MatchField.ICMPV6, Field.ICMPV6_TYPE.is(134)))
+        .map(match -> match.and(PolicyRegister.has(Flag.CONFIGURES, false).field()));
   }
 
   private static Set<Flag> flagsFor(Endpoint to) {

@@ -244,4 +244,10 @@ public record TrafficSelector(
       Optional<T> wide, Optional<T> narrow, BiPredicate<T, T> covers) {
     return wide.isEmpty() || (narrow.isPresent() && covers.test(wide.get(), narrow.get()));
   }
+
+  /** Returns the selector for all packets between the same ends, which includes their fragments. */
+  public TrafficSelector withAnyProtocol() {
+    return new TrafficSelector(
+        src, dst, bothWays, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+  }
 }

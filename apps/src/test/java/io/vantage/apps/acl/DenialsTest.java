@@ -109,16 +109,55 @@ class DenialsTest {
   @ValueSource(strings = {"deny dst=h9", "deny dst=10.0.0.8/29", "deny dst=00:00:00:00:00:09"})
   void shouldKeepBroadcastsFromADeniedHostThatHasNeverSpoken(String line) {
     build(new Forwarding(), line);
-    fabric.addSwitch(4, 2);
-    fabric.connect(Fabric.at(3, 2), Fabric.at(4, 1));
-    FakeHost silent = fabric.addHost(9, Fabric.at(4, 2));
-    fabric.awaitSpanningTree();
-    fabric.advance(Duration.ofSeconds(3));
+    FakeHost silent = addSilentHost();
 
     broadcast(7);
 
     assertThat(silent.count("udp")).isZero();
     assertThat(other.count("udp")).isEqualTo(1);
+  }
+
+  private FakeHost addSilentHost() {
+    fabric.addSwitch(4, 2);
+    fabric.connect(Fabric.at(3, 2), Fabric.at(4, 1));
+    FakeHost silent = fabric.addHost(9, Fabric.at(4, 2));
+    fabric.awaitSpanningTree();
+    fabric.advance(Duration.ofSeconds(3));
+    return silent;
+  }
+
+  @Test
+  void shouldLetUnknownHostsGetAnAddressButNoKnownOneThatIsDenied() {
+    build(new Forwarding(), "deny dst=h2", "deny dst=10.7.0.0/16", "deny dst=fd07::/64");
+    FakeHost silent = addSilentHost();
+
+    send(
+        sender,
+        Frames.udp(
+            MacAddress.BROADCAST,
+            sender.mac(),
+            0,
+            new Frames.Endpoint(sender.address(), 67),
+            new Frames.Endpoint(InetAddresses.forString("255.255.255.255"), 68),
+            new byte[8]));
+    for (int type : List.of(134, 128)) {
+      send(
+          sender,
+          Frames.icmp(
+              MacAddress.parse("33:33:00:00:00:01"),
+              sender.mac(),
+              0,
+              InetAddresses.forString("fe80::1"),
+              InetAddresses.forString("ff02::1"),
+              new TransportHeader.Icmp(type, 0),
+              new byte[16]));
+    }
+
+    assertThat(
+            List.of(
+                silent.count("udp"), silent.count("icmp6,icmpv6_type=134"), silent.count("icmp6")))
+        .containsOnly(1L);
+    assertThat(denied.count("ip") + denied.count("ipv6")).isZero();
   }
 
   private void addRule(int dpid, String text) {

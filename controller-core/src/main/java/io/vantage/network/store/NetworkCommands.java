@@ -12,6 +12,8 @@ import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.RemoveFlows;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.ReportFlows;
+import io.vantage.network.NetworkCommand.ReportGroups;
+import io.vantage.network.NetworkCommand.ReportMeters;
 import io.vantage.network.NetworkView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,6 +51,14 @@ public final class NetworkCommands {
 
   public static List<ReportFlows> reportFlows(Collection<Report<FlowKey>> reports) {
     return bySwitch(reports, report -> report.key().dpid(), ReportFlows::new);
+  }
+
+  public static List<ReportGroups> reportGroups(DatapathId dpid, List<Report<Integer>> reports) {
+    return bySwitch(reports, _ -> dpid, ReportGroups::new);
+  }
+
+  public static List<ReportMeters> reportMeters(DatapathId dpid, List<Report<Integer>> reports) {
+    return bySwitch(reports, _ -> dpid, ReportMeters::new);
   }
 
   private static <T, C extends NetworkCommand> List<C> bySwitch(

@@ -187,12 +187,8 @@ final class ReportOutbox {
       commands.add(
           new ConfirmRevisions(context.dpid(), Span.covering(added), Span.covering(removed)));
     }
-    if (!groups.isEmpty()) {
-      commands.add(new NetworkCommand.ReportGroups(context.dpid(), groups));
-    }
-    if (!meters.isEmpty()) {
-      commands.add(new NetworkCommand.ReportMeters(context.dpid(), meters));
-    }
+    commands.addAll(NetworkCommands.reportGroups(context.dpid(), groups));
+    commands.addAll(NetworkCommands.reportMeters(context.dpid(), meters));
     return commands;
   }
 

@@ -14,6 +14,7 @@ import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,11 @@ public record IntentStore(ReplicatedState state) {
   /** Returns the stored intents by name. */
   public Map<String, StateEntry> all() {
     return state.view().states(Intent.OWNER, MAP);
+  }
+
+  /** Returns the same intents without copying them. */
+  public Collection<StateEntry> inOrder() {
+    return state.view().entries(Intent.OWNER, MAP);
   }
 
   /** Returns a stored intent, or fails with status 404. */

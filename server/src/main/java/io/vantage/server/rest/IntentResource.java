@@ -17,6 +17,7 @@ import io.vantage.network.names.UnknownNameException;
 import io.vantage.path.PathPair;
 import io.vantage.server.admin.HostFinder;
 import io.vantage.server.admin.IntentStore;
+import io.vantage.server.admin.PagedList;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.HostName;
@@ -25,6 +26,7 @@ import io.vantage.server.api.apps.IntentApi;
 import io.vantage.server.api.apps.IntentRequest;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.supervisor.DesiredApp;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -36,13 +38,13 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
   @Override
   public List<IntentResponse> listIntents(Optional<IntentStatus.State> state) {
     Optional<String> appStopped = appStopped();
-    List<StateEntry> all = List.copyOf(store.all().values());
-    // Decoding is the main cost, so a page decodes only its own intents.
-    return Lists.transform(
-        state
-            .map(wanted -> all.stream().filter(stored -> isIn(wanted, stored)).toList())
-            .orElse(all),
-        stored -> toResponse(stored, appStopped));
+    Collection<StateEntry> all = store.inOrder();
+    return new PagedList<>(
+        List.of(
+            state.isEmpty()
+                ? all
+                : all.stream().filter(stored -> isIn(state.get(), stored)).toList()),
+        page -> Lists.transform(page, stored -> toResponse(stored, appStopped)));
   }
 
   /** An intent that cannot be read has failed, whatever its status says. */
