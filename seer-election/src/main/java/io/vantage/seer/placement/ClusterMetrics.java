@@ -50,6 +50,9 @@ public final class ClusterMetrics {
   /** The changes of {@link #rtts}, which fade with {@link #SWITCH_LAG_MILLIS}. */
   private final double[][] recentChanges;
 
+  /** When a report of each replica last showed that it may use fewer cores than before. */
+  private final double[] limitedAt;
+
   private final Map<DatapathId, Double> switchFirstSeenAt = new HashMap<>();
   private Set<ReplicaId> sick = Set.of();
   private double newestAt = Double.NEGATIVE_INFINITY;
@@ -60,6 +63,8 @@ public final class ClusterMetrics {
 
     this.rtts = new double[size()][size()];
     this.recentChanges = new double[size()][size()];
+    this.limitedAt = new double[size()];
+    Arrays.fill(limitedAt, Double.NEGATIVE_INFINITY);
     for (int i = 0; i < rtts.length; i++) {
       Arrays.fill(rtts[i], Double.NaN);
       rtts[i][i] = 0;
@@ -98,6 +103,9 @@ public final class ClusterMetrics {
     }
     Observation before = newest[index];
     newest[index] = observation;
+    if (before != null && observation.load().cores() < before.load().cores()) {
+      limitedAt[index] = observation.atMillis();
+    }
     double fading = Math.exp(Math.min(0, newestAt - observation.atMillis()) / SWITCH_LAG_MILLIS);
     for (double[] changes : recentChanges) {
       Arrays.setAll(changes, i -> fading * changes[i]);
@@ -124,6 +132,11 @@ public final class ClusterMetrics {
   double outdatedGainMillis(int leader, int target) {
     return Math.max(0, recentChangesOf(target).min().orElse(0))
         - Math.min(0, recentChangesOf(leader).max().orElse(0));
+  }
+
+  /** Returns whether a target may have got the leader's new CPU limit too, and not said so yet. */
+  boolean mayShareNewLimit(int leader, int target) {
+    return newest[target].atMillis() < limitedAt[leader];
   }
 
   private DoubleStream recentChangesOf(int replica) {

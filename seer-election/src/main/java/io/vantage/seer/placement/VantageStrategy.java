@@ -134,7 +134,7 @@ public final class VantageStrategy implements Strategy {
     for (ReplicaId id : partitionState.targets()) {
       int index = metrics.indexOf(id);
       DelayModel.Response other = response(partition, index, ClusterMetrics.NO_REPLICA);
-      if (index != leader && other.isKnown()) {
+      if (index != leader && other.isKnown() && !metrics.mayShareNewLimit(leader, index)) {
         double tailBenefit =
             tail.penaltyReduction(excess, tail.excess(partition, demand, index, strict));
         others.put(
