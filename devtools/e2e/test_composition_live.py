@@ -105,6 +105,8 @@ def compare(ovs: DummySwitches, seed: int, pool: ThreadPoolExecutor) -> None:
     ovs.run("ovs-appctl", "revalidator/purge")
     for dpid in orders:
         ovs.run("ovs-appctl", "netdev-dummy/receive", f"s{dpid}-eth1", *(frame(*packet) for packet in PACKETS))
+    for _ in PACKETS:  # A port reads one packet in each round of Open vSwitch's loop, and a command takes a round.
+        ovs.run("ovs-appctl", "version")
     ovs.run("ovs-appctl", "revalidator/wait")
     ovs.run("ovs-appctl", "revalidator/purge")
 
@@ -123,9 +125,9 @@ def compare(ovs: DummySwitches, seed: int, pool: ThreadPoolExecutor) -> None:
     for dpid, order in orders.items():
         where = f"seed {seed}, order {order}: {apps}"
         sent = [(port, Ether(bytes.fromhex(text))) for port, text in ovs.sent(f"s{dpid}")]
-        assert sorted((packet[IP].src, port, packet[IP].dst) for port, packet in sent if UDP in packet) == sorted(
-            (src, *output) for (src, _), (_, outputs) in outcomes.items() for output in outputs
-        ), where
+        found = sorted((packet[IP].src, port, packet[IP].dst) for port, packet in sent if UDP in packet)
+        expected = sorted((src, *output) for (src, _), (_, outputs) in outcomes.items() for output in outputs)
+        assert found == expected, f"{found} instead of {expected}, {where}"
         for name, rules in apps.items():
             for i, rule in enumerate(rules):
                 assert flows[dpid, name, i] == counts[name, id(rule)], f"rule {i} of {name}, {where}"

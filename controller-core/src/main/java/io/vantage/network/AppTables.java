@@ -48,7 +48,10 @@ public final class AppTables {
   private AppTables() {}
 
   private static SortedMap<Integer, Claim> claims(NetworkView view) {
-    Map<String, String> configuration = view.configuration();
+    return claims(view.configuration());
+  }
+
+  private static SortedMap<Integer, Claim> claims(Map<String, String> configuration) {
     SortedMap<Integer, Claim> claims = new TreeMap<>();
     numbers()
         .filter(table -> configuration.containsKey(KEY_PREFIX + table))
@@ -59,6 +62,20 @@ public final class AppTables {
   /** Returns the app of each table that has been given out. */
   public static SortedMap<Integer, String> all(NetworkView view) {
     return Maps.transformValues(claims(view), Claim::app);
+  }
+
+  /**
+   * Returns whether a claim may take effect. An app with two tables would have its rules spread
+   * over both, and their priorities would no longer count.
+   */
+  public static boolean admits(
+      Map<String, String> configuration, NetworkCommand.ClaimTable wanted) {
+    SortedMap<Integer, Claim> claims = claims(configuration);
+    String app = Claim.parse(wanted.claim()).app;
+    return Optional.ofNullable(claims.remove(wanted.table()))
+            .map(Claim::text)
+            .equals(wanted.expected())
+        && claims.values().stream().noneMatch(other -> other.app.equals(app));
   }
 
   private static IntStream numbers() {
@@ -120,29 +137,29 @@ public final class AppTables {
                 .thenCompose(done -> take(network, app, yields, runs)));
   }
 
-  /** Another app may be faster, so the command may have no effect. */
+  /** Another claim may be faster. The command is then refused, and built again. */
   private static NetworkCommand claimCommand(
       NetworkView view, String app, boolean yields, Predicate<String> runs) {
-    Optional<Integer> unfit = of(view, app).filter(table -> AppStage.yields(table) != yields);
-    if (unfit.isPresent() && hasRules(view, unfit.get())) {
+    Optional<Integer> own = of(view, app);
+    if (own.isPresent() && AppStage.yields(own.get()) == yields) {
+      return new NetworkCommand.LogBarrier();
+    } else if (own.isPresent() && hasRules(view, own.get())) {
       throw new CommandRejectedException(
           "app %s has rules that differ in whether they yield to others. Stop it, and start it again"
               .formatted(app));
-    } else if (unfit.isPresent()) {
-      return new NetworkCommand.RemoveConfiguration(KEY_PREFIX + unfit.get());
+    } else if (own.isPresent()) {
+      return new NetworkCommand.RemoveConfiguration(KEY_PREFIX + own.get());
     }
     SortedMap<Integer, Claim> claims = claims(view);
     List<Integer> fitting =
         numbers().filter(table -> AppStage.yields(table) == yields).boxed().toList();
     String claim = newest(claims, app);
     Optional<Integer> free =
-        of(view, app)
-            .or(() ->
-                fitting.stream()
-                    .filter(table -> !claims.containsKey(table) && !hasRules(view, table))
-                    .findFirst());
+        fitting.stream()
+            .filter(table -> !claims.containsKey(table) && !hasRules(view, table))
+            .findFirst();
     if (free.isPresent()) {
-      return new NetworkCommand.InitializeConfiguration(KEY_PREFIX + free.get(), claim);
+      return new NetworkCommand.ClaimTable(free.get(), Optional.empty(), claim);
     }
     Map<Integer, Claim> rivals = Maps.filterKeys(claims, fitting::contains);
     // The oldest claim goes first, because the rules for a new one may still be on their way.
@@ -151,8 +168,7 @@ public final class AppTables {
         .filter(old -> !runs.test(old.getValue().app) && !hasRules(view, old.getKey()))
         .findFirst()
         .map(old ->
-            new NetworkCommand.ReplaceConfiguration(
-                KEY_PREFIX + old.getKey(), old.getValue().text(), Optional.of(claim)))
+            new NetworkCommand.ClaimTable(old.getKey(), Optional.of(old.getValue().text()), claim))
         .orElseThrow(() ->
             new CommandRejectedException(
                 "no flow table is free for %s, because %d apps run or have rules. Stop one of them, or remove its rules: %s"

@@ -174,6 +174,14 @@ public sealed interface NetworkCommand {
       implements ForSystem {}
 
   /**
+   * Gives an app a flow table, if the table's claim is the expected one and the app has no other
+   * table. Otherwise the result is {@link io.vantage.network.store.CommandResult.Stale}.
+   *
+   * @see AppTables
+   */
+  record ClaimTable(int table, Optional<String> expected, String claim) implements ForSystem {}
+
+  /**
    * A no-op in the system partition's log. A replica that has applied it has applied all earlier
    * system commands too. It is unrelated to OpenFlow barriers.
    */

@@ -219,6 +219,7 @@ final class PartitionState {
         19, UndrainReplica.class, c -> system.changeDrainState(old -> old.undrain(c.replica())));
     register(49, ForgetFormerLeader.class, c -> system.changeDrainState(old -> old.forget(c)));
     register(75, NetworkCommand.LogBarrier.class, c -> {});
+    register(192, NetworkCommand.ClaimTable.class, system::claim);
     register(161, NetworkCommand.SystemDecision.class, this::applyIfCurrent);
   }
 

@@ -4,6 +4,7 @@ import static io.vantage.network.CommandRejectedException.rejectUnless;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
+import io.vantage.network.AppTables;
 import io.vantage.network.DrainState;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
@@ -150,6 +151,13 @@ final class SystemStore {
               : key + " has no value any more");
     }
     configure(key, replace.value());
+  }
+
+  void claim(NetworkCommand.ClaimTable claim) {
+    if (!AppTables.admits(configuration, claim)) {
+      throw new StaleVersionException("the flow tables of the apps have changed");
+    }
+    configure(AppTables.KEY_PREFIX + claim.table(), Optional.of(claim.claim()));
   }
 
   /** Restores the values of a snapshot, without events. */

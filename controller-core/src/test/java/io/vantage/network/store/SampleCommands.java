@@ -63,7 +63,7 @@ final class SampleCommands {
             decisions(),
             migrations(),
             pauses(),
-            confirmations())
+            latest())
         .flatMap(List::stream)
         .toList();
   }
@@ -130,10 +130,11 @@ final class SampleCommands {
             SWITCH, List.of(FlowRule.on(SWITCH).actions(new Action.Pause()).build())));
   }
 
-  private static List<NetworkCommand> confirmations() {
+  private static List<NetworkCommand> latest() {
     return List.of(
         new NetworkCommand.ConfirmRevisions(
-            SWITCH, Span.covering(List.of(5L, 1L, 2L)), Span.covering(List.of(7L))));
+            SWITCH, Span.covering(List.of(5L, 1L, 2L)), Span.covering(List.of(7L))),
+        new NetworkCommand.ClaimTable(20, Optional.of("1 old"), "2 new"));
   }
 
   private static List<NetworkCommand> conditional() {
