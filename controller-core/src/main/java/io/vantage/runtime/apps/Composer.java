@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,7 +58,6 @@ public final class Composer implements InternalApp {
   /** The owner of the rules. */
   public static final String OWNER = "requests";
 
-  private static final Duration IN_FORCE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CONFLICT_DELAY = Duration.ofMillis(500);
 
   public final Conflicts conflicts;
@@ -159,9 +159,7 @@ public final class Composer implements InternalApp {
     rulesChanged(sw.id());
     List<Integer> meters =
         view.meters(sw.id()).stream()
-            .filter(entry ->
-                entry.state() == FlowState.ADDED
-                    && !entry.meter().owner().equals(Stage.LIMITS.owner()))
+            .filter(CompositionRules::isUsable)
             .map(entry -> entry.meter().id())
             .toList();
     return new CompositionRules(
@@ -254,17 +252,19 @@ public final class Composer implements InternalApp {
                           requests.watchRulesOf(sw, topology, context.paths()).stream()))
                   .map(FlowRule::key)
                   .toList();
-          return context.whenInstalled(keys, timeout).thenCompose(refused -> whenInForce(keys));
+          return context
+              .whenInstalled(keys, timeout)
+              .thenCompose(refused -> whenInForce(keys, timeout));
         })
         .exceptionally(late -> null)
         .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /**
-   * Completes when packets get to the stored rules with these keys, or after two seconds. That
-   * takes a moment if they are the first rules of their app.
+   * Completes when packets get to the stored rules with these keys. That takes a moment if they are
+   * the first rules of their app. After the timeout, it fails with a {@link TimeoutException}.
    */
-  public CompletableFuture<Void> whenInForce(Collection<FlowKey> keys) {
+  public CompletableFuture<Void> whenInForce(Collection<FlowKey> keys, Duration timeout) {
     NetworkView view = network.view();
     Set<DatapathId> connected = Set.copyOf(view.topology().connected());
     Set<List<Object>> kinds = new HashSet<>();
@@ -278,14 +278,16 @@ public final class Composer implements InternalApp {
                 Composition.asks(rule)
                     || kinds.add(List.of(rule.dpid(), rule.table(), rule.meter())))
             .collect(Collectors.toCollection(ConcurrentLinkedQueue::new));
-    waiting.removeIf(rule -> CompositionRules.isInForce(rule, view));
+    Predicate<FlowRule> isOver =
+        rule -> view.flow(rule.key()).isEmpty() || CompositionRules.isInForce(rule, view);
+    waiting.removeIf(isOver);
     if (waiting.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
     Consumer<Predicate<FlowRule>> check =
         isAffected -> {
-          waiting.removeIf(rule -> isAffected.test(rule) && CompositionRules.isInForce(rule, view));
+          waiting.removeIf(isAffected.and(isOver));
           if (waiting.isEmpty()) {
             done.complete(null);
           }
@@ -293,13 +295,21 @@ public final class Composer implements InternalApp {
     NetworkView.Subscription subscription =
         view.subscribe((partition, index, event) -> {
           if (event instanceof NetworkEvent.FlowChanged changed
-              && changed.entry().rule().owner().equals(OWNER)) {
+              && (changed.entry().rule().owner().equals(OWNER)
+                  || changed.change() == NetworkEvent.Change.REMOVED)) {
             check.accept(rule -> rule.dpid().equals(changed.entry().rule().dpid()));
           }
         });
     var _ = done.whenComplete((none, error) -> subscription.close());
     check.accept(any -> true);
-    started.orElseThrow().context.schedule(IN_FORCE_TIMEOUT, () -> done.complete(null));
+    started
+        .orElseThrow()
+        .context
+        .schedule(
+            timeout,
+            () ->
+                done.completeExceptionally(
+                    new TimeoutException("packets do not get to the rules yet")));
     return done;
   }
 }

@@ -508,7 +508,7 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
     }
     return app.forApp(
         future.thenCompose(
-            answer -> app.apps.composer.whenInForce(keys).thenApply(done -> answer)));
+            answer -> app.apps.composer.whenInForce(keys, timeout).thenApply(done -> answer)));
   }
 
   @Override

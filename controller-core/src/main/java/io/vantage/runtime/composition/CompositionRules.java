@@ -24,6 +24,7 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MeterEntry;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.Composition;
 import io.vantage.network.Composition.Flag;
@@ -331,6 +332,11 @@ public record CompositionRules(
     return new Action.Resubmit(stage.number());
   }
 
+  /** Returns whether the rules of apps can use a meter. */
+  public static boolean isUsable(MeterEntry entry) {
+    return entry.state() == FlowState.ADDED && !entry.meter().owner().equals(Stage.LIMITS.owner());
+  }
+
   /** Returns whether a switch has confirmed everything that an app's rule needs besides itself. */
   public static boolean isInForce(FlowRule rule, NetworkView view) {
     DatapathId dpid = rule.dpid();
@@ -344,6 +350,8 @@ public record CompositionRules(
       return isVisited;
     }
     return rule.meter().stream()
+            .filter(id ->
+                view.meters(dpid).stream().anyMatch(it -> it.meter().id() == id && isUsable(it)))
             .allMatch(meter ->
                 isAdded.test(
                     new FlowKey(dpid, AppStage.METERS.number(), 1, Match.of(METER.is(meter)))))

@@ -145,7 +145,10 @@ public record FlowRules(
     List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
     new FlowConfirmation(state.view(), confirmations, keys).await(state, commits, timeout);
     Await.result(
-        apps.local.composer.whenInForce(keys), Network.VIEW_TIMEOUT, "the replica is stopping");
+        apps.local.composer.whenInForce(keys, timeout),
+        timeout,
+        "confirmed, but the switch has not led packets to the app's table within %d ms. See 'vantage flow list --all'"
+            .formatted(timeout.toMillis()));
   }
 
   /**
