@@ -6,7 +6,6 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
-import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppMap;
@@ -18,7 +17,6 @@ import io.vantage.northbound.Recomputation;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,15 +27,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the MAC addresses and switches of the hosts that an app's settings name by IP address. If a
- * host is unknown, one ARP request or neighbour solicitation is broadcast for it. The MAC addresses
- * of known hosts are stored in the replicated state, so that a host cannot escape its policy by
- * staying silent until it is removed from the topology. Used by the leader of the system partition,
- * on the app's thread.
+ * Finds the MAC addresses and switches of the hosts that an app's settings name by IP address. The
+ * {@link HostSearch} asks for those that are unknown. The MAC addresses of known hosts are stored
+ * in the replicated state, so that a host cannot escape its policy by staying silent until it is
+ * removed from the topology. Used by the leader of the system partition, on the app's thread.
  */
 public final class NamedHosts implements Input {
   private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
-  private static final int MAX_SEARCHES = 100;
 
   /** A host that a forged frame has moved is back at its own port within this time. */
   private static final Duration MOVE_CHECK_TIME = Duration.ofSeconds(5);
@@ -48,7 +44,7 @@ public final class NamedHosts implements Input {
   private final InternalContext context;
   private final Facts<Gateway> gateways;
   private final AppMap<List<MacAddress>> storedMacs;
-  private final Set<InetAddress> searched = new HashSet<>();
+  private final HostSearch search;
   private volatile Map<String, InetAddress> addressesInSettings = Map.of();
   private volatile List<Endpoint> named = List.of();
   private final Set<ConnectPoint> changedPorts = ConcurrentHashMap.newKeySet();
@@ -62,6 +58,7 @@ public final class NamedHosts implements Input {
             "hosts",
             macs -> macs.stream().map(MacAddress::toString).collect(Collectors.joining(",")),
             text -> Stream.of(text.split(",")).map(MacAddress::parse).toList());
+    this.search = new HostSearch(context, () -> addressesInSettings.values());
     context.every(CLEANUP_INTERVAL, this::cleanUpAndSearch);
   }
 
@@ -225,6 +222,7 @@ public final class NamedHosts implements Input {
   }
 
   private void cleanUpAndSearch() {
+    search.run();
     if (!context.leadsCluster()) {
       return;
     }
@@ -236,16 +234,5 @@ public final class NamedHosts implements Input {
                     .isEmpty()
                 : !addressesInSettings.containsKey(key))
         .forEach(storedMacs.asLeader()::remove);
-    searched.retainAll(new HashSet<>(addressesInSettings.values()));
-    List<InetAddress> unseen =
-        addressesInSettings.values().stream()
-            .filter(
-                address -> topology().hostsWith(address).isEmpty() && !searched.contains(address))
-            .limit(MAX_SEARCHES)
-            .toList();
-    for (InetAddress address : unseen) {
-      searched.add(address);
-      context.broadcast(Frames.whoHas(MacAddress.BROADCAST, address, 0), ConnectPoint.NOWHERE);
-    }
   }
 }

@@ -117,6 +117,34 @@ class DenialsTest {
     assertThat(other.count("udp")).isEqualTo(1);
   }
 
+  @Test
+  void shouldFindANamedHostThatComesLaterAndKeepFloodedFramesFromIt() {
+    build(new Forwarding(), "deny dst=h9");
+    FakeHost silent = addSilentHost();
+
+    sendUdp(MacAddress.parse("02:00:00:00:00:77"), "10.0.0.77", 7, 8);
+    fabric.advance(Duration.ofSeconds(1));
+
+    assertThat(silent.count("udp")).isZero();
+    assertThat(other.count("udp")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldAskAHostWithoutAnAddressAgainButNeverByBroadcast() {
+    build(new Forwarding(), "deny dst=h8");
+    FakeHost late = addSilentHost();
+    late.broadcastText("not IP");
+    fabric.rest();
+    long broadcasts = late.count("arp,eth_dst=ff:ff:ff:ff:ff:ff");
+    fabric.advance(Duration.ofSeconds(20));
+
+    late.take(InetAddresses.forString("10.0.0.8"));
+    fabric.advance(Duration.ofSeconds(30));
+
+    assertThat(fabric.known(late).orElseThrow().addresses()).containsExactly(late.address());
+    assertThat(late.count("arp,eth_dst=ff:ff:ff:ff:ff:ff")).isEqualTo(broadcasts);
+  }
+
   private FakeHost addSilentHost() {
     fabric.addSwitch(4, 2);
     fabric.connect(Fabric.at(3, 2), Fabric.at(4, 1));
