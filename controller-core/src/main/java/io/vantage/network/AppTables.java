@@ -6,8 +6,10 @@ import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.topology.Topology;
@@ -18,8 +20,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Gives each app of a user a flow table, whose number is the same on all switches, and puts the
@@ -30,18 +34,36 @@ public final class AppTables {
   public static final String KEY_PREFIX = "app.table.";
 
   /**
+   * An empty table stays with its app for this long after a claim, because rules may be on their
+   * way.
+   */
+  private static final long GRACE_MILLIS = 4_000;
+
+  private static final long RENEWAL_MILLIS = 500;
+  private static final long RETRY_MILLIS = 200;
+
+  /**
    * Says who has a table.
    *
-   * @param number is higher than those of all earlier claims
+   * @param millis the time of the claim, since 1970
    */
-  private record Claim(long number, String app) {
+  private record Claim(long millis, String app) {
+    static Claim now(String app) {
+      return new Claim(System.currentTimeMillis(), app);
+    }
+
+    /** The clock of the replica that has made the claim may be ahead. */
+    long ageMillis() {
+      return Math.abs(System.currentTimeMillis() - millis);
+    }
+
     static Claim parse(String text) {
       int space = text.indexOf(' ');
       return new Claim(Long.parseLong(text.substring(0, space)), text.substring(space + 1));
     }
 
     String text() {
-      return number + " " + app;
+      return millis + " " + app;
     }
   }
 
@@ -110,20 +132,16 @@ public final class AppTables {
     SortedMap<Integer, Claim> claims = claims(view);
     return claims.entrySet().stream()
         .filter(own -> claims.size() > AppStage.MAX_APPS / 2 && own.getValue().app.equals(app))
-        .filter(
-            own -> claims.values().stream().anyMatch(other -> other.number > own.getValue().number))
-        .filter(own -> !hasRules(view, own.getKey()))
+        .filter(own -> own.getValue().ageMillis() > RENEWAL_MILLIS)
+        .filter(own ->
+            rulesIn(view, own.getKey())
+                .allMatch(entry -> entry.state() == FlowState.PENDING_REMOVE))
         .findFirst()
         .map(own ->
             new NetworkCommand.ReplaceConfiguration(
                 KEY_PREFIX + own.getKey(),
                 own.getValue().text(),
-                Optional.of(newest(claims, app))));
-  }
-
-  private static String newest(Map<Integer, Claim> claims, String app) {
-    return new Claim(1 + claims.values().stream().mapToLong(Claim::number).max().orElse(0), app)
-        .text();
+                Optional.of(Claim.now(app).text())));
   }
 
   private static CompletableFuture<Integer> take(
@@ -134,7 +152,15 @@ public final class AppTables {
         .orElseGet(() ->
             network
                 .change(() -> claimCommand(network.view(), app, yields, runs))
+                .thenCompose(done -> pauseUnless(of(network.view(), app).isPresent()))
                 .thenCompose(done -> take(network, app, yields, runs)));
+  }
+
+  private static CompletableFuture<Void> pauseUnless(boolean isDone) {
+    return isDone
+        ? CompletableFuture.completedFuture(null)
+        : new CompletableFuture<Void>()
+            .completeOnTimeout(null, RETRY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Another claim may be faster. The command is then refused, and built again. */
@@ -153,7 +179,7 @@ public final class AppTables {
     SortedMap<Integer, Claim> claims = claims(view);
     List<Integer> fitting =
         numbers().filter(table -> AppStage.yields(table) == yields).boxed().toList();
-    String claim = newest(claims, app);
+    String claim = Claim.now(app).text();
     Optional<Integer> free =
         fitting.stream()
             .filter(table -> !claims.containsKey(table) && !hasRules(view, table))
@@ -162,13 +188,15 @@ public final class AppTables {
       return new NetworkCommand.ClaimTable(free.get(), Optional.empty(), claim);
     }
     Map<Integer, Claim> rivals = Maps.filterKeys(claims, fitting::contains);
-    // The oldest claim goes first, because the rules for a new one may still be on their way.
     return rivals.entrySet().stream()
-        .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Claim::number)))
+        .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Claim::millis)))
         .filter(old -> !runs.test(old.getValue().app) && !hasRules(view, old.getKey()))
         .findFirst()
-        .map(old ->
-            new NetworkCommand.ClaimTable(old.getKey(), Optional.of(old.getValue().text()), claim))
+        .<NetworkCommand>map(old ->
+            old.getValue().ageMillis() < GRACE_MILLIS
+                ? new NetworkCommand.LogBarrier()
+                : new NetworkCommand.ClaimTable(
+                    old.getKey(), Optional.of(old.getValue().text()), claim))
         .orElseThrow(() ->
             new CommandRejectedException(
                 "no flow table is free for %s, because %d apps run or have rules. Stop one of them, or remove its rules: %s"
@@ -180,10 +208,13 @@ public final class AppTables {
 
   /** Returns whether any switch has a stored rule in a table, apart from its table-miss rule. */
   private static boolean hasRules(NetworkView view, int table) {
+    return rulesIn(view, table).findAny().isPresent();
+  }
+
+  private static Stream<FlowEntry> rulesIn(NetworkView view, int table) {
     return view.assignments().keySet().stream()
-        .anyMatch(dpid ->
-            view.rules(dpid).inTable(table).stream()
-                .anyMatch(entry -> !entry.rule().isTableMiss()));
+        .flatMap(dpid -> view.rules(dpid).inTable(table).stream())
+        .filter(entry -> !entry.rule().isTableMiss());
   }
 
   /** Returns whether an app means its own table by this number. */
