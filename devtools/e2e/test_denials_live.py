@@ -183,7 +183,8 @@ def test_should_keep_all_packets_from_denied_hosts(ovs, seed):
         leaks = [
             (host, copy)
             for host, copy in trial.net.received()
-            if host != (sender := trial.senders[copy.serial]) and trial.policies.denies(sender, host, copy)
+            # The controller may still have held a packet of the previous network, which has no sender here.
+            if host != (sender := trial.senders.get(copy.serial, host)) and trial.policies.denies(sender, host, copy)
         ]
         assert not leaks, trial.explain(leaks)
 

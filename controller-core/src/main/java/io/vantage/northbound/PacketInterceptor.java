@@ -26,11 +26,13 @@ public interface PacketInterceptor {
   /**
    * Inspects a frame before it is sent out of a switch.
    *
+   * @param inPort the port by which the frame came in, or the controller's if an app has made it
    * @param actions what an app wants to do with the frame. These are mostly output actions, or the
    *     {@link io.vantage.network.Egress} groups that replace them
    * @return the actions to apply instead. An empty list drops the frame
    */
-  default List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
+  default List<Action> onPacketOut(
+      DatapathId dpid, int inPort, byte[] frame, List<Action> actions) {
     return actions;
   }
 

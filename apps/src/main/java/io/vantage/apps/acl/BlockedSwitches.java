@@ -36,7 +36,7 @@ final class BlockedSwitches implements PacketInterceptor {
   }
 
   @Override
-  public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
+  public List<Action> onPacketOut(DatapathId dpid, int inPort, byte[] frame, List<Action> actions) {
     return isBlocked.apply(dpid)
             && EthernetHeader.isComplete(frame)
             && !Frames.isOwn(new MacAddress(EthernetHeader.src(frame)))

@@ -131,15 +131,23 @@ final class SegmentGuard implements PacketInterceptor {
    * allowed only for traffic outside all segments.
    */
   @Override
-  public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
+  public List<Action> onPacketOut(DatapathId dpid, int inPort, byte[] frame, List<Action> actions) {
     Phase current = phase();
-    boolean isResubmitted = actions.contains(new Action.Output(PortNumbers.TABLE));
-    if (current.reserved().isEmpty() || isResubmitted || !EthernetHeader.isComplete(frame)) {
+    if (current.reserved().isEmpty() || !EthernetHeader.isComplete(frame)) {
       return actions;
     }
-    if (context.nanoTime() - changedNanos < MAX_HOLD_TIME.toNanos()
-        && hasSenderLeftVlan(frame, current)) {
+    boolean isResubmitted = actions.contains(new Action.Output(PortNumbers.TABLE));
+    boolean mayBeOutdated =
+        !isResubmitted && context.nanoTime() - changedNanos < MAX_HOLD_TIME.toNanos();
+    // The switch cannot tell the segment of an app's frame by its port.
+    boolean isUnchecked =
+        inPort == PortNumbers.CONTROLLER
+            && !(EthernetHeader.vlan(frame) == 0
+                && current.isMember(new MacAddress(EthernetHeader.src(frame))));
+    if ((mayBeOutdated || isUnchecked) && isOutsideSendersVlan(frame, current)) {
       return List.of();
+    } else if (isResubmitted) {
+      return actions;
     }
     boolean isOfSegment = current.reserved().contains(EthernetHeader.vlan(frame));
     MacAddress to = new MacAddress(EthernetHeader.dst(frame));
@@ -155,10 +163,10 @@ final class SegmentGuard implements PacketInterceptor {
   }
 
   /**
-   * Returns whether the sender has left the frame's VLAN while the frame waited. Other hosts may
-   * have joined that VLAN since.
+   * Returns whether a frame has another VLAN than its sender. The sender may have changed its
+   * segment while the frame waited, or an app may have made the frame in its name.
    */
-  private boolean hasSenderLeftVlan(byte[] frame, Phase current) {
+  private boolean isOutsideSendersVlan(byte[] frame, Phase current) {
     int vlan = EthernetHeader.vlan(frame);
     List<Host> sender =
         context.network().topology().hostsWith(new MacAddress(EthernetHeader.src(frame)));

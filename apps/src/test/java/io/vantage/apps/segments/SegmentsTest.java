@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vantage.apps.acl.Acl;
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.learningswitch.LearningSwitch;
 import io.vantage.apps.proxyarp.ProxyArp;
@@ -25,11 +26,15 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
+import io.vantage.model.text.RuleText;
 import io.vantage.network.ClosedSwitch;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
+import io.vantage.northbound.InternalApp;
+import io.vantage.northbound.InternalContext;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -126,6 +131,72 @@ class SegmentsTest {
 
     assertThat(knownHosts()).hasSize(2).allMatch(host -> host.vlan() == 10);
     assertThat(fabric.applied()).isEqualTo(before);
+  }
+
+  @Test
+  void shouldKeepAFrameThatAnAppSendsInTheNameOfAMemberFromOtherHosts() {
+    AtomicReference<InternalContext> context = new AtomicReference<>();
+    InternalApp sender =
+        new InternalApp() {
+          @Override
+          public String name() {
+            return "sender";
+          }
+
+          @Override
+          public void start(InternalContext given) {
+            context.set(given);
+          }
+        };
+    run(new Forwarding(), segments, sender);
+    configure("sales ports=1/1,3/1 vlan=10");
+    FakeHost member = fabric.addHost(1, at(1, 1));
+    FakeHost outsider = fabric.addHost(3, at(1, 3));
+    FakeHost receiver = fabric.addHost(4, at(3, 3));
+    assertTogether(member, fabric.addHost(2, at(3, 1)));
+    assertTogether(outsider, receiver);
+    fabric.advance(Duration.ofSeconds(10));
+
+    for (FakeHost from : List.of(member, outsider)) {
+      Frames.Endpoint to = new Frames.Endpoint(receiver.address(), 7);
+      context
+          .get()
+          .send(
+              receiver.location(),
+              Frames.udp(
+                  receiver.mac(),
+                  from.mac(),
+                  0,
+                  new Frames.Endpoint(from.address(), 7),
+                  to,
+                  new byte[8]));
+    }
+    fabric.rest();
+
+    assertThat(receiver.count("udp,ip_src=10.0.0.1")).isZero();
+    assertThat(receiver.count("udp,ip_src=10.0.0.3")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldKeepSwitchingForTheActionNormalWhenAFirewallComesAndGoes() {
+    Acl acl = new Acl();
+    run(segments, acl);
+    configure("sales ports=1/1,1/2 vlan=10");
+    FlowRule normal = RuleText.parse(new DatapathId(1), "actions=normal").owner("user").build();
+    fabric.network().apply(new NetworkCommand.AddFlows(normal.dpid(), List.of(normal)));
+    FakeHost one = fabric.addHost(1, at(1, 1));
+    FakeHost other = fabric.addHost(2, at(1, 2));
+    assertTogether(one, other);
+
+    for (List<String> lines : List.of(List.of("deny dst=10.0.0.9"), List.<String>of())) {
+      fabric.configure(acl, new Acl.Settings(lines, "edge"));
+      settle();
+      assertTogether(one, other);
+    }
+
+    assertThat(fabric.rules(1))
+        .flatMap(FlowRule::actions)
+        .doesNotContain(new Action.Resubmit(Stage.RECHECK.number()));
   }
 
   static List<List<App>> others() {

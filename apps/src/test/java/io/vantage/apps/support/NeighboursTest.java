@@ -225,7 +225,8 @@ class NeighboursTest {
     }
 
     @Override
-    public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
+    public List<Action> onPacketOut(
+        DatapathId dpid, int inPort, byte[] frame, List<Action> actions) {
       throw new IllegalStateException("a test");
     }
   }

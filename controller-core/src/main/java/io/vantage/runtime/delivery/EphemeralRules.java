@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Remembers the first ephemeral rules of one switch, because they must be written again when its
- * {@link Composition} changes. Thread-safe.
+ * {@link Egress} changes. Thread-safe.
  */
 public final class EphemeralRules {
   private static final int MAX_RULES = 1000;

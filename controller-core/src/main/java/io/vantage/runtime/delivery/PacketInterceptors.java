@@ -51,11 +51,12 @@ public final class PacketInterceptors {
    * Returns the actions to apply to a packet-out. Returns empty if an interceptor has failed, and
    * the frame must then be dropped.
    */
-  Optional<List<Action>> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
+  Optional<List<Action>> onPacketOut(
+      DatapathId dpid, int inPort, byte[] frame, List<Action> actions) {
     List<Action> allowed = actions;
     try {
       for (PacketInterceptor interceptor : all) {
-        allowed = interceptor.onPacketOut(dpid, frame, allowed);
+        allowed = interceptor.onPacketOut(dpid, inPort, frame, allowed);
       }
       for (PacketInterceptor interceptor : all) {
         List<Action> copies = interceptor.copies(dpid, frame);

@@ -211,7 +211,7 @@ public final class SwitchHandle implements Switch {
       int buffer, int inPort, byte[] frame, List<Action> actions, Predicate<SwitchMessage> via) {
     Optional<List<Action>> checked =
         interceptors.onPacketOut(
-            id(), frame, egress().apply(actions, frame, id(), view.topology()));
+            id(), inPort, frame, egress().apply(actions, frame, id(), view.topology()));
     List<Action> allowed = checked.orElse(List.of());
     if (!isActive()) {
       return false;
@@ -300,7 +300,7 @@ public final class SwitchHandle implements Switch {
     // The lock keeps a rule in its old form from overtaking a change of the egress.
     synchronized (egressChanged) {
       Egress current = egress();
-      if (Composition.includes(rule) || Cookies.isOfAnApp(rule.cookie())) {
+      if (Composition.includes(rule) || Cookies.isOfAnApp(rule.cookie()) || outputsToPort(rule)) {
         ephemeral.add(rule, notifyRemoval);
       }
       for (FlowMod message :
@@ -314,6 +314,12 @@ public final class SwitchHandle implements Switch {
           .whenComplete((done, error) -> unconfirmedRules.addAndGet(-RULES_PER_BARRIER));
     }
     return sent;
+  }
+
+  private static boolean outputsToPort(FlowRule rule) {
+    return rule.allActions()
+        .anyMatch(
+            action -> action instanceof Action.Output to && PortNumbers.isOrdinary(to.port()));
   }
 
   @Override
