@@ -182,6 +182,9 @@ app.on_packet_in("udp,udp_dst=7", fail_closed=True)(lambda packet: packet.udp_ds
             os.kill(pid, signal.SIGKILL)
         eventually(lambda: "guard has no working copy" in alarms(), "the alarm")
         assert "To let them pass, run 'vantage app stop guard'" in alarms()
+        eventually(
+            lambda: "the app guard does not run" in command("trace", "--passive", "h1", "h2", check=False), "the trace"
+        )
         for replica in "r1", "r2":
             kill_replica(replica)
         for replica in "r1", "r2":

@@ -57,6 +57,9 @@ public final class PacketTracer {
   private final BiFunction<DatapathId, Egress, Stream<FlowRule>> rules;
   private final Map<DatapathId, RuleTables> switches = new HashMap<>();
 
+  /** The apps that have crashed, so that the packets for their handlers are dropped. */
+  Set<String> crashed = Set.of();
+
   private PacketTracer(
       NetworkView view,
       Topology topology,
@@ -103,12 +106,23 @@ public final class PacketTracer {
     SortedMap<ConnectPoint, Port> ports = new TreeMap<>(topology.ports());
     ends.forEach(each -> ports.put(each, ports.get(each).withUp(false)));
     return new PacketTracer(
-        view,
-        new Topology(
-                topology.version(), topology.switches(), ports, topology.links(), topology.hosts())
-            .filterLinks(link -> !ends.contains(link.from())),
-        hasForwardingApp,
-        rules);
+            view,
+            new Topology(
+                    topology.version(),
+                    topology.switches(),
+                    ports,
+                    topology.links(),
+                    topology.hosts())
+                .filterLinks(link -> !ends.contains(link.from())),
+            hasForwardingApp,
+            rules)
+        .withCrashed(crashed);
+  }
+
+  /** Tells this tracer which of the apps that fail closed do not run, and returns it. */
+  public PacketTracer withCrashed(Set<String> apps) {
+    crashed = Set.copyOf(apps);
+    return this;
   }
 
   private static Stream<FlowRule> desired(NetworkView view, DatapathId dpid, Egress egress) {

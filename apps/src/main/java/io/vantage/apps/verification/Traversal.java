@@ -94,6 +94,14 @@ final class Traversal {
     while (!pending.isEmpty()) {
       pending.remove().run();
     }
+    Optional<String> crashed = handlers.stream().filter(tracer.crashed::contains).findFirst();
+    if (crashed.isPresent() && !arrivals.isEmpty()) {
+      arrivals.clear();
+      delivery = Optional.empty();
+      giveUp(
+          "the app %s does not run, and the packets for its handlers are dropped meanwhile (see 'vantage alarm list')"
+              .formatted(crashed.get()));
+    }
     String end = arrivals.isEmpty() ? reason : "arrives at " + String.join(", ", arrivals) + doubt;
     String tieNote =
         steps.stream().flatMap(step -> step.priorityTieNote().stream()).findFirst().orElse("");

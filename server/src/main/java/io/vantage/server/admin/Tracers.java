@@ -35,7 +35,8 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
   public PacketTracer ofDesiredRules() {
     return GatewayMode.isOn(state.view())
         ? ofRulesOnSwitches(/* fresh= */ true)
-        : PacketTracer.ofDesiredRules(state.view(), anAppForwards());
+        : PacketTracer.ofDesiredRules(state.view(), anAppForwards())
+            .withCrashed(apps.droppingPackets());
   }
 
   /**
@@ -44,17 +45,18 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
    */
   public PacketTracer ofRulesOnSwitches(boolean fresh) {
     return PacketTracer.ofSwitches(
-        state.view(),
-        anAppForwards(),
-        dpid ->
-            onSwitches
-                .read(Set.of(dpid), fresh || state.view().flowCount(dpid) < MANY_RULES)
-                .on(dpid)
-                .filter(FlowCounters::isFullyDecoded)
-                .map(flow ->
-                    flow.rule().toBuilder()
-                        .owner(apps.local.asAdded(flow.rule()).owner())
-                        .build()));
+            state.view(),
+            anAppForwards(),
+            dpid ->
+                onSwitches
+                    .read(Set.of(dpid), fresh || state.view().flowCount(dpid) < MANY_RULES)
+                    .on(dpid)
+                    .filter(FlowCounters::isFullyDecoded)
+                    .map(flow ->
+                        flow.rule().toBuilder()
+                            .owner(apps.local.asAdded(flow.rule()).owner())
+                            .build()))
+        .withCrashed(apps.droppingPackets());
   }
 
   /** Returns whether a running app may forward the packets that match no rule. */
@@ -110,7 +112,8 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
       }
       Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
     }
-    return PacketTracer.ofDesiredRules(state.view(), /* hasForwardingApp= */ true);
+    return PacketTracer.ofDesiredRules(state.view(), /* hasForwardingApp= */ true)
+        .withCrashed(apps.droppingPackets());
   }
 
   /** Returns a warning for each stopped app whose rules are still in force. */

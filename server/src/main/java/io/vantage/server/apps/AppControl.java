@@ -280,6 +280,13 @@ public final class AppControl implements AutoCloseable {
     return Sets.difference(remote.crashes.names(), list().keySet());
   }
 
+  /** Returns the apps whose handlers fail closed, and that do not run. */
+  public Set<String> droppingPackets() {
+    return Sets.filter(
+        Sets.intersection(local.composer.failClosed.byApp().keySet(), remote.crashes.names()),
+        name -> !local.runs(name));
+  }
+
   /** Describes the apps that should work, but do not. */
   public List<String> outages() {
     List<String> outages = new ArrayList<>();
