@@ -34,19 +34,25 @@ public final class Confirmations implements AutoCloseable {
 
   private record MeterKey(DatapathId dpid, int id) implements DesiredKey {}
 
+  private enum Goal {
+    INSTALLED,
+    INSTALLED_OR_GONE,
+    ANSWERED
+  }
+
   private static final class Waiter {
     final CompletableFuture<List<DesiredEntry>> future = new CompletableFuture<>();
     final List<DesiredEntry> refused = new ArrayList<>();
     final Set<DesiredKey> outstanding;
-    final boolean needsAll;
+    final Goal goal;
 
-    Waiter(Collection<? extends DesiredKey> keys, boolean needsAll) {
+    Waiter(Collection<? extends DesiredKey> keys, Goal goal) {
       this.outstanding = new HashSet<>(keys);
-      this.needsAll = needsAll;
+      this.goal = goal;
     }
 
     boolean isDone() {
-      return outstanding.isEmpty() || (needsAll && !refused.isEmpty());
+      return outstanding.isEmpty() || (goal != Goal.ANSWERED && !refused.isEmpty());
     }
   }
 
@@ -62,7 +68,12 @@ public final class Confirmations implements AutoCloseable {
    * @return the refused entries, so an empty list means success
    */
   public CompletableFuture<List<DesiredEntry>> installed(Collection<FlowKey> keys) {
-    return await(keys, /* needsAll= */ true);
+    return await(keys, Goal.INSTALLED);
+  }
+
+  /** Like {@link #installed}, for rules that the view has shown. They may have gone since. */
+  public CompletableFuture<List<DesiredEntry>> installedOrGone(Collection<FlowKey> keys) {
+    return await(keys, Goal.INSTALLED_OR_GONE);
   }
 
   /**
@@ -76,15 +87,15 @@ public final class Confirmations implements AutoCloseable {
     rules.forEach(rule -> keys.add(rule.key()));
     meters.forEach(meter -> keys.add(new MeterKey(meter.dpid(), meter.id())));
     groups.forEach(group -> keys.add(new GroupKey(group.dpid(), group.id())));
-    return await(keys, /* needsAll= */ false);
+    return await(keys, Goal.ANSWERED);
   }
 
   private CompletableFuture<List<DesiredEntry>> await(
-      Collection<? extends DesiredKey> keys, boolean needsAll) {
+      Collection<? extends DesiredKey> keys, Goal goal) {
     if (keys.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    Waiter waiter = new Waiter(keys, needsAll);
+    Waiter waiter = new Waiter(keys, goal);
     synchronized (this) {
       keys.forEach(key -> waiters.put(key, waiter));
     }
@@ -131,7 +142,7 @@ public final class Confirmations implements AutoCloseable {
     }
     List<Waiter> finished = new ArrayList<>();
     for (Waiter waiter : List.copyOf(waiters.get(key))) {
-      if (entry.isPresent() || !waiter.needsAll) {
+      if (entry.isPresent() || waiter.goal != Goal.INSTALLED) {
         waiters.remove(key, waiter);
         waiter.outstanding.remove(key);
         entry.filter(each -> each.state() == FlowState.FAILED).ifPresent(waiter.refused::add);

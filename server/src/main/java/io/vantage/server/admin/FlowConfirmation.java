@@ -99,13 +99,13 @@ final class FlowConfirmation {
   }
 
   /**
-   * Returns a future that completes with an empty result when all rules are {@code ADDED}, or with
-   * the first rule that failed. The future fails after the timeout.
+   * Returns a future that completes with an empty result when all rules are {@code ADDED} or
+   * removed, or with the first rule that failed. The future fails after the timeout.
    */
   CompletableFuture<Optional<FlowEntry>> added(Duration timeout) {
 
     return confirmations
-        .installed(keys)
+        .installedOrGone(keys)
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .thenApply(refused -> refused.stream().map(FlowEntry.class::cast).findFirst());
   }

@@ -7,6 +7,7 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.Confirmations;
+import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.server.rest.TestApi;
@@ -60,6 +61,16 @@ class FlowConfirmationTest {
     api.report(keys.get(7), FlowState.FAILED, "TABLE_FULL");
 
     assertThat(added.join().orElseThrow().rule().key()).isEqualTo(keys.get(7));
+  }
+
+  @Test
+  void shouldNotWaitForARuleThatSomebodyHasRemoved() {
+    keys.subList(1, RULES).forEach(key -> api.report(key, FlowState.ADDED, ""));
+
+    api.submit(new NetworkCommand.RemoveFlows(TestApi.S1, keys.subList(0, 1)));
+    api.report(keys.getFirst(), FlowState.PENDING_REMOVE, "");
+
+    assertThat(added).isCompletedWithValue(Optional.empty());
   }
 
   private List<FlowKey> desire(int firstPriority) {
