@@ -241,6 +241,9 @@ class ClusterCommandsTest {
     CommandOutput started =
         type("ann", "cluster", "start", "--replicas=1", "--restore", backup, TIMEOUT_OPTION);
     assertThat(started.code()).as(started.text()).isZero();
+    type("ann", "cluster", "stop");
+    CommandOutput again = type("ann", "cluster", "start", TIMEOUT_OPTION);
+    assertThat(again.code()).as(again.text()).isZero();
     assertThat(type("ann", "export").text()).contains("10.0.9.1");
   }
 

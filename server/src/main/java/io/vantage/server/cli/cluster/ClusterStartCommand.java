@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
     name = "start",
     description = {
       "Starts replicas on this machine, and waits until all are ready.",
-      "It keeps the data of an earlier start in the same directory. Without options, it restarts crashed replicas"
+      "It keeps the data of an earlier start in the same directory. Without options, it restarts the replicas"
           + " with the configuration that they had."
     },
     footer = "  vantage cluster start --replicas 5 --clean")
@@ -192,7 +192,7 @@ final class ClusterStartCommand extends LocalCommand {
       List<LocalReplica> started,
       ReplacedCluster replaced)
       throws IOException {
-    boolean resume = shouldResume(cluster);
+    boolean resume = shouldResume(cluster, plan);
     boolean needsWanEmulator = resume ? cluster.isOverWan() : overWan;
     if (needsWanEmulator && !isWanEmulatorRunning()) {
       throw new CliException(
@@ -212,15 +212,16 @@ final class ClusterStartCommand extends LocalCommand {
 
   /**
    * Returns whether to restart the stopped replicas with their existing configuration. That is the
-   * case if replicas have crashed or the members have changed, and no option asks for a new
-   * configuration.
+   * case if replicas have crashed or the members are not the default ones, and no option asks for a
+   * new configuration.
    */
-  private boolean shouldResume(LocalCluster cluster) throws IOException {
+  private boolean shouldResume(LocalCluster cluster, LocalClusterPlan plan) throws IOException {
     return Stream.of("replicas", "partitions", "apps", "log-format", "clean", "restore", "over-wan")
             .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption)
         && !cluster.stopped().isEmpty()
         && (cluster.isLastStarted()
             || cluster.hasMembershipChanged()
+            || cluster.sizeText().filter(size -> !size.equals(plan.sizeText())).isPresent()
             || !cluster.running().isEmpty());
   }
 
