@@ -34,10 +34,10 @@ import java.util.stream.Stream;
  */
 final class HostSearch {
   private static final int MAX_BROADCASTS = 100;
-  private static final int MAX_QUESTIONS = 2_000;
+  private static final int MAX_QUESTIONS = 500;
   private static final Duration DELAY = Duration.ofMillis(100);
   private static final long SHORTEST_PAUSE = Duration.ofSeconds(1).toNanos();
-  private static final long LONGEST_PAUSE = Duration.ofMinutes(1).toNanos();
+  private static final long LONGEST_PAUSE = Duration.ofSeconds(8).toNanos();
 
   private final InternalContext context;
   private final Supplier<Collection<InetAddress>> named;
@@ -100,7 +100,9 @@ final class HostSearch {
     List<Place> due =
         places.stream()
             .filter(place -> pauses.get(place).end - now <= 0)
-            .sorted(Comparator.comparingLong(place -> pauses.get(place).end - now))
+            .sorted(
+                Comparator.comparingLong((Place place) -> pauses.get(place).length)
+                    .thenComparingLong(place -> pauses.get(place).end - now))
             .toList();
     int questions = 0;
     for (Place place : due) {

@@ -139,7 +139,7 @@ class DenialsTest {
     fabric.advance(Duration.ofSeconds(20));
 
     late.take(InetAddresses.forString("10.0.0.8"));
-    fabric.advance(Duration.ofSeconds(30));
+    fabric.advance(Duration.ofSeconds(15));
 
     assertThat(fabric.known(late).orElseThrow().addresses()).containsExactly(late.address());
     assertThat(late.count("arp,eth_dst=ff:ff:ff:ff:ff:ff")).isEqualTo(broadcasts);
