@@ -1,14 +1,19 @@
 package io.vantage.apps.policy;
 
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.layout.AppStage;
+import io.vantage.model.layout.Stage;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Purpose;
 import io.vantage.model.text.RuleText;
+import io.vantage.network.AppTables;
 import io.vantage.network.ClosedSwitch;
 import io.vantage.network.CommandRejectedException;
+import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.RuleIndex.Part;
@@ -47,7 +52,35 @@ public record RuleConflicts(NetworkView view) {
                     .filter(other -> shadows(other, rule))
                     .limit(1)
                     .map(other -> shadowWarning(rule, other)));
-    return Stream.concat(blocked, shadowed.limit(MAX_WARNINGS)).toList();
+    Stream<String> skipping =
+        added.stream()
+            .limit(MAX_CHECKED)
+            .filter(rule -> rule.owner().equals(typist) && comesBeforeApps(rule))
+            .flatMap(rule ->
+                inForce(view.rules(rule.dpid()).select(part -> AppStage.isOwn(part.table())))
+                    .filter(other -> objects(other) && other.match().overlaps(rule.match()))
+                    .limit(1)
+                    .map(other ->
+                        "'%s' comes before the apps, so %s cannot drop its packets. In the table 'forwarding', it would come after them"
+                            .formatted(
+                                RuleText.text(rule),
+                                AppTables.all(view).getOrDefault(other.table(), other.owner()))));
+    return Stream.concat(blocked, Stream.concat(shadowed, skipping).limit(MAX_WARNINGS)).toList();
+  }
+
+  private static boolean comesBeforeApps(FlowRule rule) {
+    return rule.table() < Stage.FORWARDING.number()
+        && rule.gotoTable().isEmpty()
+        && rule.allActions()
+            .anyMatch(action ->
+                action instanceof Action.ToGroup
+                    || (action instanceof Action.Output output
+                        && output.port() != PortNumbers.CONTROLLER));
+  }
+
+  /** Returns whether an app's rule drops packets, or lets a handler decide on them. */
+  private static boolean objects(FlowRule rule) {
+    return !Composition.isTableMiss(rule) && (rule.drops() || Composition.asks(rule));
   }
 
   /**
