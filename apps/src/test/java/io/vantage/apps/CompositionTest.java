@@ -437,7 +437,8 @@ class CompositionTest {
     assertThat(counted("app0")).isEqualTo(counted("app29")).isEqualTo(1);
 
     fabric.stop(apps.get(3));
-    fabric.advance(Duration.ofSeconds(1));
+    fabric.advance(
+        Duration.ofSeconds(4)); // A table stays with its app for this long after a claim.
     start("late", "udp,actions=drop");
 
     assertThat(send(7)).isEmpty();

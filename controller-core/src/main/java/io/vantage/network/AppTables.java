@@ -6,57 +6,31 @@ import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Field;
-import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.topology.Topology;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
- * Gives each app of a user a flow table, whose number is the same on all switches, and puts the
- * app's rules there. An app keeps its table when it stops, until another app needs it.
+ * Knows the flow table of each app of a user, whose number is the same on all switches, and puts
+ * the app's rules there. {@link TableClaims} gives the tables out.
  */
 public final class AppTables {
   /** The configuration has this prefix and a table as a key, and a {@link Claim} as its value. */
   public static final String KEY_PREFIX = "app.table.";
 
   /**
-   * An empty table stays with its app for this long after a claim, because rules may be on their
-   * way.
-   */
-  private static final long GRACE_MILLIS = 4_000;
-
-  private static final long RENEWAL_MILLIS = 500;
-  private static final long RETRY_MILLIS = 200;
-
-  /**
    * Says who has a table.
    *
    * @param millis the time of the claim, since 1970
    */
-  private record Claim(long millis, String app) {
-    static Claim now(String app) {
-      return new Claim(System.currentTimeMillis(), app);
-    }
-
-    /** The clock of the replica that has made the claim may be ahead. */
-    long ageMillis() {
-      return Math.abs(System.currentTimeMillis() - millis);
-    }
-
+  record Claim(long millis, String app) {
     static Claim parse(String text) {
       int space = text.indexOf(' ');
       return new Claim(Long.parseLong(text.substring(0, space)), text.substring(space + 1));
@@ -69,7 +43,7 @@ public final class AppTables {
 
   private AppTables() {}
 
-  private static SortedMap<Integer, Claim> claims(NetworkView view) {
+  static SortedMap<Integer, Claim> claims(NetworkView view) {
     return claims(view.configuration());
   }
 
@@ -100,121 +74,12 @@ public final class AppTables {
         && claims.values().stream().noneMatch(other -> other.app.equals(app));
   }
 
-  private static IntStream numbers() {
+  static IntStream numbers() {
     return IntStream.range(AppStage.FIRST_OWN, AppStage.FIRST_OWN + AppStage.MAX_APPS);
   }
 
   public static Optional<Integer> of(NetworkView view, String app) {
     return Maps.filterValues(all(view), app::equals).keySet().stream().findFirst();
-  }
-
-  /**
-   * Returns an app's table, and gives it one if necessary. The future fails with a {@link
-   * CommandRejectedException} if all tables are in use.
-   *
-   * @param yields see {@link AppStage#yields}
-   * @param runs tests whether another app runs
-   */
-  public static CompletableFuture<Integer> claim(
-      Network network, String app, boolean yields, Predicate<String> runs) {
-    return renewal(network.view(), app).isEmpty()
-        ? take(network, app, yields, runs)
-        : network
-            .change(() -> renewal(network.view(), app).orElseGet(NetworkCommand.LogBarrier::new))
-            .thenCompose(done -> take(network, app, yields, runs));
-  }
-
-  /**
-   * When tables get scarce, an empty one with an old claim may go to another app at any moment. So
-   * its app renews the claim before it adds rules.
-   */
-  private static Optional<NetworkCommand> renewal(NetworkView view, String app) {
-    SortedMap<Integer, Claim> claims = claims(view);
-    return claims.entrySet().stream()
-        .filter(own -> claims.size() > AppStage.MAX_APPS / 2 && own.getValue().app.equals(app))
-        .filter(own -> own.getValue().ageMillis() > RENEWAL_MILLIS)
-        .filter(own ->
-            rulesIn(view, own.getKey())
-                .allMatch(entry -> entry.state() == FlowState.PENDING_REMOVE))
-        .findFirst()
-        .map(own ->
-            new NetworkCommand.ReplaceConfiguration(
-                KEY_PREFIX + own.getKey(),
-                own.getValue().text(),
-                Optional.of(Claim.now(app).text())));
-  }
-
-  private static CompletableFuture<Integer> take(
-      Network network, String app, boolean yields, Predicate<String> runs) {
-    return of(network.view(), app)
-        .filter(table -> AppStage.yields(table) == yields)
-        .map(CompletableFuture::completedFuture)
-        .orElseGet(() ->
-            network
-                .change(() -> claimCommand(network.view(), app, yields, runs))
-                .thenCompose(done -> pauseUnless(of(network.view(), app).isPresent()))
-                .thenCompose(done -> take(network, app, yields, runs)));
-  }
-
-  private static CompletableFuture<Void> pauseUnless(boolean isDone) {
-    return isDone
-        ? CompletableFuture.completedFuture(null)
-        : new CompletableFuture<Void>()
-            .completeOnTimeout(null, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-  }
-
-  /** Another claim may be faster. The command is then refused, and built again. */
-  private static NetworkCommand claimCommand(
-      NetworkView view, String app, boolean yields, Predicate<String> runs) {
-    Optional<Integer> own = of(view, app);
-    if (own.isPresent() && AppStage.yields(own.get()) == yields) {
-      return new NetworkCommand.LogBarrier();
-    } else if (own.isPresent() && hasRules(view, own.get())) {
-      throw new CommandRejectedException(
-          "app %s has rules that differ in whether they yield to others. Stop it, and start it again"
-              .formatted(app));
-    } else if (own.isPresent()) {
-      return new NetworkCommand.RemoveConfiguration(KEY_PREFIX + own.get());
-    }
-    SortedMap<Integer, Claim> claims = claims(view);
-    List<Integer> fitting =
-        numbers().filter(table -> AppStage.yields(table) == yields).boxed().toList();
-    String claim = Claim.now(app).text();
-    Optional<Integer> free =
-        fitting.stream()
-            .filter(table -> !claims.containsKey(table) && !hasRules(view, table))
-            .findFirst();
-    if (free.isPresent()) {
-      return new NetworkCommand.ClaimTable(free.get(), Optional.empty(), claim);
-    }
-    Map<Integer, Claim> rivals = Maps.filterKeys(claims, fitting::contains);
-    return rivals.entrySet().stream()
-        .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Claim::millis)))
-        .filter(old -> !runs.test(old.getValue().app) && !hasRules(view, old.getKey()))
-        .findFirst()
-        .<NetworkCommand>map(old ->
-            old.getValue().ageMillis() < GRACE_MILLIS
-                ? new NetworkCommand.LogBarrier()
-                : new NetworkCommand.ClaimTable(
-                    old.getKey(), Optional.of(old.getValue().text()), claim))
-        .orElseThrow(() ->
-            new CommandRejectedException(
-                "no flow table is free for %s, because %d apps run or have rules. Stop one of them, or remove its rules: %s"
-                    .formatted(
-                        app,
-                        fitting.size(),
-                        String.join(", ", Maps.transformValues(rivals, Claim::app).values()))));
-  }
-
-  /** Returns whether any switch has a stored rule in a table, apart from its table-miss rule. */
-  private static boolean hasRules(NetworkView view, int table) {
-    return rulesIn(view, table).findAny().isPresent();
-  }
-
-  private static Stream<FlowEntry> rulesIn(NetworkView view, int table) {
-    return view.assignments().keySet().stream()
-        .flatMap(dpid -> view.rules(dpid).inTable(table).stream())
-        .filter(entry -> !entry.rule().isTableMiss());
   }
 
   /** Returns whether an app means its own table by this number. */

@@ -94,7 +94,7 @@ public final class AppRuntime implements AutoCloseable {
     String appPackage = app.getClass().getPackageName();
     this.classPrefix = appPackage.isEmpty() ? app.getClass().getName() : appPackage + ".";
     this.thread = new AppThread(this, time);
-    this.table = new OwnTable(apps.network, name, app.yieldsToOthers(), apps::runs);
+    this.table = new OwnTable(apps.tableClaims, name, app.yieldsToOthers());
     this.context = contextFactory.apply(this);
   }
 

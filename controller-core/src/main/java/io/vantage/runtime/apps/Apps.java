@@ -17,6 +17,7 @@ import io.vantage.network.Composition;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
+import io.vantage.network.TableClaims;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppRequest;
@@ -76,6 +77,7 @@ public final class Apps implements AutoCloseable {
   private static final int MAX_APPROVALS = 4096;
 
   public final Composer composer;
+  public final TableClaims tableClaims;
   final Network network;
   final PacketRouter router;
   private final MasteredSwitches switches;
@@ -134,9 +136,10 @@ public final class Apps implements AutoCloseable {
     this.time = time;
     this.contextFactory = contextFactory;
     this.network = network;
+    this.tableClaims = new TableClaims(network, this::runs, time.clock(), this::schedule);
     this.composer =
         new Composer(
-            network,
+            tableClaims,
             switches,
             () -> running.stream().map(app -> app.name),
             stage ->
@@ -145,6 +148,10 @@ public final class Apps implements AutoCloseable {
                     : running.stream().anyMatch(AppRuntime::forwards));
     this.quota = new RuleQuota(network.view(), Runtime.getRuntime().maxMemory());
     this.hidden = new AppRuntime(composer, Isolation.NONE, this, time, contextFactory);
+  }
+
+  private void schedule(Duration delay, Runnable task) {
+    hidden.context.schedule(delay, task);
   }
 
   /** Starts the {@link Composer}. Call it once, before any app starts. */

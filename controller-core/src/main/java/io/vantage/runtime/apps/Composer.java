@@ -17,6 +17,7 @@ import io.vantage.network.Composition;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.network.TableClaims;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.DesiredRules;
@@ -78,15 +79,15 @@ public final class Composer implements InternalApp {
       InternalContext context, RuleReconciler reconciler, CoalescingTask conflictCheck) {}
 
   Composer(
-      Network network,
+      TableClaims claims,
       MasteredSwitches switches,
       Supplier<Stream<String>> runningApps,
       Predicate<Stage> isForwarded) {
-    this.network = network;
+    this.network = claims.network();
     this.switches = switches;
     this.runningApps = runningApps;
     this.conflicts = new Conflicts(network);
-    this.requests = new PacketRequests(network, isForwarded, this::update);
+    this.requests = new PacketRequests(claims, isForwarded, this::update);
     this.failClosed = requests.failClosed;
   }
 

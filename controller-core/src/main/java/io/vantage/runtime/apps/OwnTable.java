@@ -3,11 +3,10 @@ package io.vantage.runtime.apps;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.model.layout.AppStage;
 import io.vantage.network.AppTables;
-import io.vantage.network.Network;
+import io.vantage.network.TableClaims;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * The flow table of one app. The app gets it when it first needs one, which takes a commit.
@@ -16,10 +15,9 @@ import java.util.function.Predicate;
 final class OwnTable {
   private static final int MAX_WAITING = 20_000;
 
-  private final Network network;
+  private final TableClaims claims;
   private final String app;
   private final boolean yields;
-  private final Predicate<String> runs;
   private volatile Optional<Integer> number = Optional.empty();
 
   /** Completes when the table is known, and all earlier changes have started. Guarded by this. */
@@ -27,17 +25,18 @@ final class OwnTable {
 
   private int waiting;
 
-  OwnTable(Network network, String app, boolean yields, Predicate<String> runs) {
+  OwnTable(TableClaims claims, String app, boolean yields) {
     this.yields = yields;
-    this.network = network;
+    this.claims = claims;
     this.app = app;
-    this.runs = runs;
   }
 
   /** Returns the table, unless the app has none yet. */
   Optional<Integer> number() {
     if (number.isEmpty()) {
-      number = AppTables.of(network.view(), app).filter(table -> AppStage.yields(table) == yields);
+      number =
+          AppTables.of(claims.network().view(), app)
+              .filter(table -> AppStage.yields(table) == yields);
     }
     return number;
   }
@@ -47,7 +46,7 @@ final class OwnTable {
     CompletableFuture<Integer> earlier =
         latest
             .filter(each -> !each.isCompletedExceptionally())
-            .orElseGet(() -> AppTables.claim(network, app, yields, runs));
+            .orElseGet(() -> claims.claim(app, yields));
     waiting = earlier.isDone() ? 0 : waiting + 1;
     if (waiting > MAX_WAITING) {
       return CompletableFuture.failedFuture(

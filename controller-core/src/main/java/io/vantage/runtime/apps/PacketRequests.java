@@ -12,8 +12,8 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.Composition;
-import io.vantage.network.Network;
 import io.vantage.network.NetworkView;
+import io.vantage.network.TableClaims;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.InternalContext;
@@ -40,7 +40,7 @@ final class PacketRequests {
   private final List<Request> watched = new CopyOnWriteArrayList<>();
   private final Predicate<Stage> isForwarded;
   private final Runnable onChange;
-  private final Network network;
+  private final TableClaims claims;
   final FailClosed failClosed = new FailClosed();
 
   /**
@@ -57,8 +57,8 @@ final class PacketRequests {
    * @param isForwarded whether a built-in app forwards the packets of a stage. Otherwise the
    *     packets reach the controller anyway
    */
-  PacketRequests(Network network, Predicate<Stage> isForwarded, Runnable onChange) {
-    this.network = network;
+  PacketRequests(TableClaims claims, Predicate<Stage> isForwarded, Runnable onChange) {
+    this.claims = claims;
     this.isForwarded = isForwarded;
     this.onChange = onChange;
   }
@@ -103,8 +103,7 @@ final class PacketRequests {
     failClosed
         .byApp()
         .forEach((app, filter) -> {
-          Optional<OwnTable> table =
-              Optional.of(new OwnTable(network, app, /* yields= */ false, any -> true));
+          Optional<OwnTable> table = Optional.of(new OwnTable(claims, app, /* yields= */ false));
           all.add(
               filter.match().equals(Match.ANY)
                   ? new Request(table, Stage.FLOOD, Match.of(MatchField.UNICAST), filter::appliesTo)

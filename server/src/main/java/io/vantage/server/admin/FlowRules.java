@@ -132,11 +132,8 @@ public record FlowRules(
 
   private int claimTable(String app) {
     return Await.result(
-        AppTables.claim(
-            state.network(),
-            app,
-            apps.local.instanceOf(app).filter(App::yieldsToOthers).isPresent(),
-            apps.local::runs),
+        apps.local.tableClaims.claim(
+            app, apps.local.instanceOf(app).filter(App::yieldsToOthers).isPresent()),
         Network.VIEW_TIMEOUT,
         "the app has not got its flow table in time");
   }
