@@ -25,6 +25,9 @@ public interface StateMachine {
    */
   byte[] apply(long index, long term, long timeMillis, byte[] update);
 
+  /** Is called after the last update of an entry, before anybody learns that it is applied. */
+  default void endBatch(long index) {}
+
   /**
    * Checks an update. The check runs on the proposer, and again on the leader before the update
    * enters the log. Unlike the other methods, this one is called on any thread, and must not read

@@ -2,6 +2,7 @@ package io.vantage.network;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.DesiredKey;
@@ -58,7 +59,7 @@ public final class Confirmations implements AutoCloseable {
 
   public Confirmations(NetworkView view) {
     this.view = view;
-    this.subscription = view.subscribe((partition, index, event) -> onEvent(event));
+    this.subscription = view.subscribe((partition, index, event) -> onEvent(partition, event));
   }
 
   /**
@@ -109,15 +110,14 @@ public final class Confirmations implements AutoCloseable {
   }
 
   /** Runs on the threads that apply commits, so it usually checks only the entry of its event. */
-  private void onEvent(NetworkEvent event) {
+  private void onEvent(PartitionId partition, NetworkEvent event) {
     if (event instanceof NetworkEvent.FlowChanged flow) {
       check(flow.entry().rule().key());
     } else if (event instanceof NetworkEvent.GroupChanged group) {
       check(new GroupKey(group.entry().group().dpid(), group.entry().group().id()));
     } else if (event instanceof NetworkEvent.MeterChanged meter) {
       check(new MeterKey(meter.entry().meter().dpid(), meter.entry().meter().id()));
-    } else if (event instanceof NetworkEvent.PartitionRestored
-        || event instanceof NetworkEvent.MoveEnded
+    } else if ((event instanceof NetworkEvent.SwitchAssigned && !partition.isSystem())
         || (event instanceof NetworkEvent.SwitchChanged sw
             && sw.change() == NetworkEvent.Change.REMOVED)) {
       awaitedKeys().forEach(this::check);

@@ -122,10 +122,7 @@ public record Egress(
             && rule.match().fields().contains(FragmentLabel.NONE));
   }
 
-  /**
-   * Returns the switch whose egress an event may have changed. The caller must handle {@link
-   * NetworkEvent.PartitionRestored} separately.
-   */
+  /** Returns the switch whose egress an event may have changed. */
   public static Optional<DatapathId> changedBy(NetworkEvent event) {
     if (event instanceof NetworkEvent.GroupChanged changed
         && isEgressGroup(changed.entry().group())) {

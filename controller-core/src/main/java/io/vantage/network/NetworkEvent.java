@@ -106,6 +106,10 @@ public sealed interface NetworkEvent {
    */
   record StateChanged(Change change, StateEntry entry) implements NetworkEvent {}
 
-  /** The partition's state was replaced by a snapshot. Listeners must read the view again. */
+  /**
+   * Events of the partition are missing, because a snapshot has replaced its state, or the listener
+   * was too slow. One event for each record that differs follows, with the same index. So only a
+   * listener that needs every change, such as each flap of a link, must handle this.
+   */
   record PartitionRestored(PartitionId partition) implements NetworkEvent {}
 }

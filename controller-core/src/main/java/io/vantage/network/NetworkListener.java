@@ -18,13 +18,13 @@ public interface NetworkListener {
   void onEvent(PartitionId partition, long index, NetworkEvent event);
 
   /**
-   * Handles the events of one command. If it throws, it is called again with the remaining ones.
+   * Handles the events of one batch. If it throws, it is called again with the remaining ones.
    *
    * @hidden
    */
-  default void onEvents(PartitionId partition, long index, ListIterator<NetworkEvent> events) {
+  default void onEvents(AppliedBatch batch, ListIterator<NetworkEvent> events) {
     while (events.hasNext()) {
-      onEvent(partition, index, events.next());
+      onEvent(batch.partition(), batch.index(), events.next());
     }
   }
 }

@@ -3,6 +3,7 @@ package io.vantage.network;
 import io.vantage.annotation.PublicApi;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.GroupEntry;
@@ -23,6 +24,34 @@ import java.util.function.Predicate;
  */
 @PublicApi
 public interface NetworkView {
+  /**
+   * Returns the state at this moment, as a view that never changes. Use it if several reads must
+   * agree with each other. It costs no copy.
+   */
+  NetworkView image();
+
+  /**
+   * Returns a number that grows with every image on this replica.
+   *
+   * @hidden
+   */
+  long version();
+
+  /**
+   * Returns {@link NetworkEvent.PartitionRestored}, and then an event for each record of a
+   * partition that differs from an older {@link #image}.
+   *
+   * @hidden
+   */
+  List<NetworkEvent> changesSince(NetworkView older, PartitionId partition);
+
+  /**
+   * Returns the links that have ever worked, by the direction that starts at the smaller port.
+   *
+   * @hidden
+   */
+  Map<Link, KnownLink> knownLinks();
+
   /**
    * Returns the switches, ports, links and hosts. It is the same instance until one of them
    * changes.

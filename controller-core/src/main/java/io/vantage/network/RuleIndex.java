@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
@@ -148,6 +149,52 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
     Collection<FlowEntry> all = select(isWanted);
     return new Selection<>(
         Iterables.filter(all, entry -> entry.state() == state), all.size() - others.size());
+  }
+
+  /** Returns the rules of one owner within a range of priorities, in all tables. */
+  public List<FlowEntry> ownedBy(String owner, int lowestPriority, int highestPriority) {
+    List<FlowEntry> found = new ArrayList<>();
+    parts.forEach((part, entries) -> {
+      if (part.owner.equals(owner)) {
+        FlowEntry any = entries.firstKey();
+        FlowRule highest = any.rule().toBuilder().priority(highestPriority).build();
+        FlowEntry start = new FlowEntry(highest, any.state(), any.cause(), any.reason(), -1);
+        entries.tailMap(start).values().stream()
+            .takeWhile(entry -> entry.rule().priority() >= lowestPriority)
+            .forEach(found::add);
+      }
+    });
+    return found;
+  }
+
+  /** Returns whether an owner's rules are those of another index. It visits none of them. */
+  public boolean sharesRulesWith(RuleIndex other, String owner) {
+    return this == other || (isPartOf(other, owner) && other.isPartOf(this, owner));
+  }
+
+  private boolean isPartOf(RuleIndex other, String owner) {
+    for (Map.Entry<Part, TreePMap<FlowEntry, FlowEntry>> part : parts.entrySet()) {
+      if (part.getKey().owner.equals(owner) && other.parts.get(part.getKey()) != part.getValue()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns an event for each rule that differs from an older index. */
+  public Stream<NetworkEvent> changesSince(RuleIndex older) {
+    return this == older
+        ? Stream.empty()
+        : Stream.concat(
+            older.byKey.entrySet().stream()
+                .filter(old -> !byKey.containsKey(old.getKey()))
+                .map(old ->
+                    new NetworkEvent.FlowChanged(NetworkEvent.Change.REMOVED, old.getValue())),
+            byKey.entrySet().stream()
+                .filter(now -> !now.getValue().equals(older.byKey.get(now.getKey())))
+                .map(Map.Entry::getValue)
+                .sorted(Comparator.comparingLong(FlowEntry::revision))
+                .map(now -> new NetworkEvent.FlowChanged(NetworkEvent.Change.PUT, now)));
   }
 
   @Override

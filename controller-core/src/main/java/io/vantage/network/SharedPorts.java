@@ -36,9 +36,8 @@ public final class SharedPorts {
   }
 
   public static boolean isChangedBy(NetworkEvent event) {
-    return event instanceof NetworkEvent.PartitionRestored
-        || (event instanceof NetworkEvent.StateChanged changed
-            && changed.entry().key().collection().equals(COLLECTION));
+    return event instanceof NetworkEvent.StateChanged changed
+        && changed.entry().key().collection().equals(COLLECTION);
   }
 
   /** Returns the recorded ports, as the same instance until they change. */

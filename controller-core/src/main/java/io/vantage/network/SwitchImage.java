@@ -29,7 +29,7 @@ public record SwitchImage(
   public static final SwitchImage EMPTY = of(List.of());
 
   /**
-   * Returns an image of the records from {@link io.vantage.network.store.PartitionState#items}, in
+   * Returns an image of the records from {@link io.vantage.network.store.PartitionImage#items}, in
    * the same order.
    */
   public static SwitchImage of(List<?> items) {

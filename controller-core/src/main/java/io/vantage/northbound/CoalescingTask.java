@@ -73,7 +73,6 @@ public final class CoalescingTask {
         || event instanceof NetworkEvent.PortChanged
         || event instanceof NetworkEvent.LinkChanged
         || event instanceof NetworkEvent.HostChanged
-        || event instanceof NetworkEvent.PartitionRestored
         || KnownLinks.forgottenBy(event).isPresent();
   }
 

@@ -43,11 +43,8 @@ public final class FactPublisher implements Recomputation {
   }
 
   private boolean changesOwnFact(NetworkEvent event) {
-    return event instanceof NetworkEvent.PartitionRestored
-        || (event instanceof NetworkEvent.StateChanged changed
-            && FactStore.publisherOf(changed.entry().key())
-                .filter(context.name()::equals)
-                .isPresent());
+    return event instanceof NetworkEvent.StateChanged changed
+        && FactStore.publisherOf(changed.entry().key()).filter(context.name()::equals).isPresent();
   }
 
   public void setDesired(Supplier<Stream<? extends Record>> facts) {

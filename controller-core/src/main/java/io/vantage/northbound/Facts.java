@@ -36,7 +36,7 @@ public final class Facts<F extends Record> implements Input {
   }
 
   private boolean isChangedBy(NetworkEvent event) {
-    return event instanceof NetworkEvent.PartitionRestored || FactStore.isChangedBy(event, type);
+    return FactStore.isChangedBy(event, type);
   }
 
   /** Returns the facts as applied on this replica. It is cheap enough for each packet. */

@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import io.vantage.cluster.Leadership;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -36,8 +37,19 @@ public interface InternalContext extends AppContext {
 
   /** Returns what this app has stored for the switches. */
   default OwnRules rules() {
-    return new OwnRules(this);
+    return rulesIn(network());
   }
+
+  /** Returns this app's rules as an {@linkplain NetworkView#image image} shows them. */
+  default OwnRules rulesIn(NetworkView image) {
+    return new OwnRules(image, name());
+  }
+
+  /**
+   * Returns the terms in which this replica leads partitions, and has caught up with them. An image
+   * is fit for a decision only if this is the same before it was taken and at the decision.
+   */
+  List<Leadership> leaderships();
 
   @Override
   default void onPacketIn(PacketHandler handler) {

@@ -6,24 +6,22 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Reads the rules that one app has stored. An app learns about others from their {@link Facts}, and
  * not from their rules. Thread-safe.
+ *
+ * @param view the latest state, or one {@linkplain NetworkView#image image}
  */
-public record OwnRules(InternalContext context) {
+public record OwnRules(NetworkView view, String owner) {
   /** Returns the app's rule with this key, unless it is being removed. */
   public Optional<FlowEntry> get(FlowKey key) {
-    return context
-        .network()
-        .flow(key)
+    return view.flow(key)
         .filter(entry -> isOwn(entry) && entry.state() != FlowState.PENDING_REMOVE);
   }
 
@@ -34,18 +32,14 @@ public record OwnRules(InternalContext context) {
 
   /** Returns whether the switch has yet to confirm the removal of a rule. */
   public boolean isBeingRemoved(FlowKey key) {
-    return context
-        .network()
-        .flow(key)
-        .filter(entry -> entry.state() == FlowState.PENDING_REMOVE)
-        .isPresent();
+    return view.flow(key).filter(entry -> entry.state() == FlowState.PENDING_REMOVE).isPresent();
   }
 
   /**
    * Returns the app's rules, meters and groups on a switch, except those that are being removed.
    */
   public DesiredRules on(DatapathId dpid) {
-    return DesiredRules.requestedBy(context.network(), dpid, context.name());
+    return DesiredRules.requestedBy(view, dpid, owner);
   }
 
   /** Returns some of these rules, by table and descending priority. */
@@ -61,8 +55,13 @@ public record OwnRules(InternalContext context) {
     return all(dpid).filter(filter).toList();
   }
 
+  /** Returns the app's rules within a range of priorities, in any state. It visits no others. */
+  public List<FlowEntry> entries(DatapathId dpid, int lowestPriority, int highestPriority) {
+    return view.rules(dpid).ownedBy(owner, lowestPriority, highestPriority);
+  }
+
   private Stream<FlowEntry> all(DatapathId dpid) {
-    return context.network().rules(dpid).ownedBy(context.name()).stream();
+    return view.rules(dpid).ownedBy(owner).stream();
   }
 
   /** Returns the app's rule that an event is about. */
@@ -73,29 +72,6 @@ public record OwnRules(InternalContext context) {
   }
 
   private boolean isOwn(FlowEntry entry) {
-    return entry.rule().owner().equals(context.name());
-  }
-
-  /**
-   * Caches a value for each switch, until one of its ports changes, or one of the rules that the
-   * value is computed from. Listeners that are registered afterwards see the new value.
-   */
-  public <T> Function<DatapathId, T> cache(
-      Predicate<FlowRule> isRead, Function<DatapathId, T> compute) {
-    Map<DatapathId, T> values = new ConcurrentHashMap<>();
-    context.onEvent((partition, index, event) -> {
-      changedBy(event)
-          .map(FlowEntry::rule)
-          .filter(isRead)
-          .ifPresent(rule -> values.remove(rule.dpid()));
-      if (event instanceof NetworkEvent.PortChanged changed) {
-        values.remove(changed.port().dpid());
-      } else if (event instanceof NetworkEvent.SwitchChanged
-          || event instanceof NetworkEvent.PartitionRestored
-          || event instanceof NetworkEvent.MoveEnded) {
-        values.clear();
-      }
-    });
-    return dpid -> values.computeIfAbsent(dpid, compute);
+    return entry.rule().owner().equals(owner);
   }
 }

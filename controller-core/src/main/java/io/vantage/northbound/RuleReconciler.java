@@ -2,12 +2,14 @@ package io.vantage.northbound;
 
 import com.google.common.collect.Maps;
 import io.vantage.annotation.PublicApi;
+import io.vantage.cluster.Leadership;
 import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import java.time.Duration;
@@ -89,6 +91,7 @@ public final class RuleReconciler implements Recomputation {
 
   // Used on the app's thread only.
   private final Map<DatapathId, SwitchRules> switches = new HashMap<>();
+  private Set<Wait> waitsOfPlanner = Set.of();
   private boolean isAllOutdated;
   private Optional<Goal> lastGoal = Optional.empty();
   private long nextAuditNanos;
@@ -100,16 +103,20 @@ public final class RuleReconciler implements Recomputation {
   @FunctionalInterface
   public interface Planner {
     /**
-     * Returns the rules for the current state of the network.
+     * Returns the rules for one state of the network.
      *
+     * @param image is the same throughout the round, so the planner never reads half of a change
      * @param outdated gets the switches whose rules may differ from those of the previous call, for
      *     a reason that no {@link Input} reports
      */
-    RuleSteps plan(Consumer<DatapathId> outdated);
+    RuleSteps plan(NetworkView image, Consumer<DatapathId> outdated);
   }
 
   /** Without rules for single hosts, a changed host affects all rules. */
   private record Goal(Planner planner, boolean hasRulesForHosts, Runnable reached) {}
+
+  /** What all switches share in one round. */
+  private record Round(List<Leadership> leaderships, NetworkView image, RuleSteps steps) {}
 
   /** Names the rules of a switch to compute again: those for one host, or else all. */
   private record Request(DatapathId dpid, Optional<HostKey> host) {}
@@ -166,7 +173,6 @@ public final class RuleReconciler implements Recomputation {
         report(new Wait.Confirmation(changed.sw().id())); // A disconnected switch confirms nothing.
         request(changed.sw().id());
       }
-      case NetworkEvent.PartitionRestored _ -> request();
       default -> {}
     }
   }
@@ -185,21 +191,27 @@ public final class RuleReconciler implements Recomputation {
 
   private boolean isRemovedByOthers(NetworkEvent.FlowChanged changed) {
     FlowRule rule = changed.entry().rule();
-    return changed.change() == NetworkEvent.Change.PUT
-        && changed.entry().state() == FlowState.PENDING_REMOVE
+    boolean isOrdered = changed.entry().state() == FlowState.PENDING_REMOVE;
+    // A merged difference shows only that the rule is gone.
+    return (changed.change() == NetworkEvent.Change.PUT
+            ? isOrdered
+            : !isOrdered && !rule.hasTimeout())
         && rule.owner().equals(context.name())
         && !busy.contains(rule.dpid());
   }
 
   /** Sets the function that computes the desired rules of a switch. */
   public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules) {
-    setGoal(rules, () -> {});
+    setGoal(plannerOf(rules), () -> {});
     request();
   }
 
-  private void setGoal(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
-    RuleSteps steps = sw -> Step.done(rules.apply(sw, context.network().topology()));
-    goal = Optional.of(new Goal(outdated -> steps, /* hasRulesForHosts= */ false, reached));
+  private static Planner plannerOf(BiFunction<SwitchInfo, Topology, DesiredRules> rules) {
+    return (image, _) -> sw -> Step.done(rules.apply(sw, image.topology()));
+  }
+
+  private void setGoal(Planner planner, Runnable reached) {
+    goal = Optional.of(new Goal(planner, /* hasRulesForHosts= */ false, reached));
   }
 
   /**
@@ -229,7 +241,16 @@ public final class RuleReconciler implements Recomputation {
    *     have confirmed these rules, or have not done so within 30 s
    */
   public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
-    setGoal(rules, reached);
+    setPlanner(plannerOf(rules), reached);
+  }
+
+  /**
+   * Does the same with a planner that has no separate rules for hosts.
+   *
+   * @hidden
+   */
+  public void setPlanner(Planner planner, Runnable reached) {
+    setGoal(planner, reached);
     context.schedule(Duration.ZERO, this::reconcileAll);
   }
 
@@ -238,13 +259,18 @@ public final class RuleReconciler implements Recomputation {
    * when packets arrive.
    */
   public void removeIf(Predicate<FlowRule> isOutdated) {
-    setDesired((sw, topology) -> {
-      DesiredRules stored = context.rules().on(sw.id());
-      return new DesiredRules(
-          stored.rules().stream().filter(isOutdated.negate()).toList(),
-          stored.meters(),
-          stored.groups());
-    });
+    setGoal(
+        (image, _) ->
+            sw -> {
+              DesiredRules stored = context.rulesIn(image).on(sw.id());
+              return Step.done(
+                  new DesiredRules(
+                      stored.rules().stream().filter(isOutdated.negate()).toList(),
+                      stored.meters(),
+                      stored.groups()));
+            },
+        () -> {});
+    request();
   }
 
   @Override
@@ -327,10 +353,12 @@ public final class RuleReconciler implements Recomputation {
   }
 
   private Stream<Wait> waits() {
-    return switches.entrySet().stream()
-        .filter(each -> each.getValue().isWaiting())
-        .filter(each -> isOnLeader || context.switchOf(each.getKey()).isPresent())
-        .flatMap(each -> each.getValue().waits());
+    return Stream.concat(
+        waitsOfPlanner.stream(),
+        switches.entrySet().stream()
+            .filter(each -> each.getValue().isWaiting())
+            .filter(each -> isOnLeader || context.switchOf(each.getKey()).isPresent())
+            .flatMap(each -> each.getValue().waits()));
   }
 
   private void reconcile() {
@@ -340,6 +368,7 @@ public final class RuleReconciler implements Recomputation {
       isAllOutdated = true;
       drain(finished, busy::remove);
       switches.clear();
+      waitsOfPlanner = Set.of();
       wasLeader = false;
       isWaiting = false;
       return;
@@ -350,15 +379,21 @@ public final class RuleReconciler implements Recomputation {
     isWaiting = true; // An event during this round may be what one of its steps waits for.
     // The requests are taken first, so that the planner sees the changes that have caused them.
     Set<DatapathId> due = takeRequests();
-    Set<HostKey> hosts = takeChangedHosts();
+    Set<HostKey> hosts = new LinkedHashSet<>();
+    drain(changedHosts, hosts::add);
+    List<Leadership> leaderships = context.leaderships();
+    NetworkView image = context.network().image();
+    addRivals(hosts, image.topology());
     RuleSteps steps =
-        current.planner.plan(dpid -> markOutdated(new Request(dpid, Optional.empty()), due));
+        current.planner.plan(image, dpid -> markOutdated(new Request(dpid, Optional.empty()), due));
+    waitsOfPlanner = steps.waits();
     markHostsOutdated(hosts, current, steps, due);
     if (holds.stream().anyMatch(BooleanSupplier::getAsBoolean)) {
       isAllOutdated = true;
       return;
     }
-    due.forEach(dpid -> reconcile(dpid, steps));
+    Round round = new Round(leaderships, image, steps);
+    due.forEach(dpid -> reconcile(dpid, round));
     isWaiting = waits().findAny().isPresent();
     setTimer();
     if (isOnLeader
@@ -442,11 +477,9 @@ public final class RuleReconciler implements Recomputation {
   }
 
   /** A rule may pass between two hosts that claim an address, so they must change together. */
-  private Set<HostKey> takeChangedHosts() {
-    Set<HostKey> hosts = new LinkedHashSet<>();
-    drain(changedHosts, hosts::add);
+  private void addRivals(Set<HostKey> hosts, Topology topology) {
     Topology before = lastTopology;
-    lastTopology = context.network().topology();
+    lastTopology = topology;
     List.copyOf(hosts).stream()
         .flatMap(key ->
             Stream.concat(before.entriesOf(key).stream(), lastTopology.entriesOf(key).stream()))
@@ -454,11 +487,10 @@ public final class RuleReconciler implements Recomputation {
         .distinct()
         .flatMap(address -> lastTopology.hostsWith(address).stream())
         .forEach(rival -> hosts.add(HostKey.of(rival)));
-    return hosts;
   }
 
-  private void reconcile(DatapathId dpid, RuleSteps steps) {
-    SwitchInfo sw = context.network().topology().switches().get(dpid);
+  private void reconcile(DatapathId dpid, Round round) {
+    SwitchInfo sw = round.image.topology().switches().get(dpid);
     if (sw == null || !(isOnLeader || (sw.connected() && context.isMasterOf(dpid)))) {
       switches.remove(dpid);
       if (sw != null && context.switchOf(dpid).isPresent()) {
@@ -466,15 +498,16 @@ public final class RuleReconciler implements Recomputation {
       }
       return;
     }
-    if (!switches.containsKey(dpid)
-        && gracePeriod.covers(dpid, () -> steps.forSwitch(sw).value())) {
+    InternalContext decider = isOnLeader ? context.asLeader() : context.asMasterOf(dpid);
+    if (!round.leaderships.equals(context.leaderships())
+        || (!switches.containsKey(dpid)
+            && gracePeriod.covers(dpid, () -> round.steps.forSwitch(sw).value()))) {
       retry(dpid);
       return;
     }
-    SwitchRules state = switches.computeIfAbsent(dpid, this::takeOver);
+    SwitchRules state = switches.computeIfAbsent(dpid, _ -> takeOver(dpid, round.image));
     if (!busy.contains(dpid)) {
-      InternalContext decider = isOnLeader ? context.asLeader() : context.asMasterOf(dpid);
-      RuleChanges changes = state.update(context, sw, steps);
+      RuleChanges changes = state.update(context, round.image, sw, round.steps);
       if (!changes.isEmpty()) {
         await(
             dpid,
@@ -485,10 +518,8 @@ public final class RuleReconciler implements Recomputation {
   }
 
   /** Starts to maintain a switch, whose last change by another replica may be unconfirmed. */
-  private SwitchRules takeOver(DatapathId dpid) {
-
-    DesiredRules pending =
-        DesiredRules.of(context.network(), dpid, context.name(), DesiredEntry::isPending);
+  private SwitchRules takeOver(DatapathId dpid, NetworkView image) {
+    DesiredRules pending = DesiredRules.of(image, dpid, context.name(), DesiredEntry::isPending);
     if (!busy.contains(dpid) && !pending.equals(DesiredRules.NOTHING)) {
       await(dpid, CompletableFuture.completedFuture(true), pending);
     }

@@ -6,6 +6,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.network.topology.HostKey;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The next safe rules of an app, for one state of the network. The methods change nothing, and are
@@ -18,6 +19,11 @@ import java.util.List;
 public interface RuleSteps {
   /** Returns the rules of a switch, apart from those for hosts. */
   Step<DesiredRules> forSwitch(SwitchInfo sw);
+
+  /** Returns what the planner itself waits for. It is then called again, and names the switches. */
+  default Set<Wait> waits() {
+    return Set.of();
+  }
 
   /** Returns the rules for a host, which may be gone. Two hosts must not need the same rule. */
   default Step<List<FlowRule>> forHost(SwitchInfo sw, HostKey host) {

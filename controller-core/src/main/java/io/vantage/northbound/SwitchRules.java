@@ -4,6 +4,7 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.NetworkView;
 import io.vantage.network.topology.HostKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,8 +56,9 @@ final class SwitchRules {
     return isOutdated || !outdatedHosts.isEmpty();
   }
 
-  /** Computes the outdated rules, and returns how the replicated state differs from them. */
-  RuleChanges update(InternalContext context, SwitchInfo sw, RuleSteps steps) {
+  /** Computes the outdated rules, and returns how the image differs from them. */
+  RuleChanges update(InternalContext context, NetworkView image, SwitchInfo sw, RuleSteps steps) {
+    OwnRules own = context.rulesIn(image);
     boolean isComplete = isOutdated;
     DesiredRules stored = DesiredRules.NOTHING;
     DesiredRules common = DesiredRules.NOTHING;
@@ -64,7 +66,7 @@ final class SwitchRules {
       outdatedHosts.addAll(steps.hostsOn(sw));
       keysByHost.clear();
       waitsByHost.clear();
-      stored = context.rules().on(sw.id());
+      stored = own.on(sw.id());
       Step<DesiredRules> step = steps.forSwitch(sw);
       common = step.value();
       waitsOfSwitch = step.waits();
@@ -87,15 +89,12 @@ final class SwitchRules {
     }
     rules.replaceAll(context::asStored);
     return RuleChanges.between(
-        isComplete ? stored : requested(context, affected),
+        isComplete ? stored : requested(own, affected),
         new DesiredRules(rules, common.meters(), common.groups()));
   }
 
-  private static DesiredRules requested(InternalContext context, Set<FlowKey> keys) {
+  private static DesiredRules requested(OwnRules own, Set<FlowKey> keys) {
     return DesiredRules.of(
-        keys.stream()
-            .flatMap(key -> context.rules().get(key).stream())
-            .map(FlowEntry::rule)
-            .toList());
+        keys.stream().flatMap(key -> own.get(key).stream()).map(FlowEntry::rule).toList());
   }
 }

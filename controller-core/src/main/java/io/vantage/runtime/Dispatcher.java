@@ -223,9 +223,6 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       Optional.ofNullable(switches.handles.get(flow.entry().rule().dpid()))
           .ifPresent(handle -> handle.channel.requestContinuations());
     }
-    if (event instanceof NetworkEvent.PartitionRestored) {
-      switches.handles.values().forEach(SwitchHandle::egressChanged);
-    }
     Egress.changedBy(event).map(switches.handles::get).ifPresent(SwitchHandle::egressChanged);
   }
 

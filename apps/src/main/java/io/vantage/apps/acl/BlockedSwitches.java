@@ -11,8 +11,8 @@ import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
+import io.vantage.northbound.SwitchMemo;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Keeps the apps from forwarding for a switch that cannot enforce the denials. Its blocking rule
@@ -20,14 +20,12 @@ import java.util.function.Function;
  * controller until it has that rule again. Thread-safe.
  */
 final class BlockedSwitches implements PacketInterceptor {
-  private final Function<DatapathId, Boolean> isBlocked;
+  private final OwnRules rules;
+  private final SwitchMemo<Boolean> isBlocked =
+      new SwitchMemo<>((own, dpid) -> own.on(dpid, ClosedSwitch::isClosedBy).findAny().isPresent());
 
   BlockedSwitches(InternalContext context) {
-    OwnRules own = context.rules();
-    isBlocked =
-        own.cache(
-            ClosedSwitch::isClosedBy,
-            dpid -> own.on(dpid, ClosedSwitch::isClosedBy).findAny().isPresent());
+    rules = context.rules();
   }
 
   @Override
@@ -37,7 +35,7 @@ final class BlockedSwitches implements PacketInterceptor {
 
   @Override
   public List<Action> onPacketOut(DatapathId dpid, int inPort, byte[] frame, List<Action> actions) {
-    return isBlocked.apply(dpid)
+    return isBlocked.get(rules, dpid)
             && EthernetHeader.isComplete(frame)
             && !Frames.isOwn(new MacAddress(EthernetHeader.src(frame)))
         ? List.of()

@@ -2,10 +2,14 @@ package io.vantage.apps.forwarding;
 
 import io.vantage.apps.forwarding.plan.PortRole;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.northbound.OwnRules;
+import java.util.List;
 
 /**
  * The role of a port, as it is stored in the cookie of its flood rule. So every replica knows what
@@ -25,6 +29,15 @@ record FloodPort(ConnectPoint port, PortRole role, int identity) {
     return rule.priority() == ForwardingLayout.FLOOD_FROM_PORT
         && rule.table() != Stage.SOURCES.ordinal()
         && rule.match().get(Field.IN_PORT).isPresent();
+  }
+
+  /** Returns the flood rules of a switch's ports, in any state. */
+  static List<FlowEntry> entriesOn(DatapathId dpid, OwnRules rules) {
+    return rules
+        .entries(dpid, ForwardingLayout.FLOOD_FROM_PORT, ForwardingLayout.FLOOD_FROM_PORT)
+        .stream()
+        .filter(entry -> isStoredIn(entry.rule()))
+        .toList();
   }
 
   static FloodPort of(FlowRule rule) {

@@ -16,6 +16,7 @@ import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.ExpiringSet;
@@ -85,7 +86,7 @@ final class Forwarder {
     others = new OtherApps(context);
     reconciler = RuleReconciler.onMasters(context);
     demand = new RuleDemand(context, () -> settings.maxRules());
-    snapshots = new SnapshotReader(context, stored, demand, reconciler::replan);
+    snapshots = new SnapshotReader(context, demand, reconciler::replan);
     detours = new DetourPlanner(context);
     publisher = new FactPublisher(context, detours);
     needs = new ExpiringSet<>(MAX_NEEDS, Duration.ofSeconds(2), context::nanoTime);
@@ -93,7 +94,8 @@ final class Forwarder {
         new PortRateLimiter("rules on demand", 200, Duration.ofMillis(20), context::nanoTime);
     learner = new HostLearner(context);
     times = ChangeTimes.longBefore(context.nanoTime());
-    publish(new ForwardingPlan(snapshots.take(context.network().topology(), settings)));
+    NetworkView image = context.network().image();
+    publish(new ForwardingPlan(snapshots.take(image, stored.in(image), settings)));
     unmanaged = new UnmanagedSwitches(context, () -> transition.plan.graph);
     missed = new MissedPackets(context, () -> transition, stored, others, this::need);
   }
@@ -135,19 +137,20 @@ final class Forwarder {
 
   // ---- rules, on the app's thread
 
-  private RuleSteps plan(Consumer<DatapathId> outdated) {
-    Topology topology = context.network().topology();
+  private RuleSteps plan(NetworkView image, Consumer<DatapathId> outdated) {
+    Topology topology = image.topology();
+    StoredRules installed = stored.in(image);
     Optional<Wait> forming = untilFormed(topology);
-    if (demand.update() || forming.isPresent() != wasForming) {
+    if (demand.update(topology) || forming.isPresent() != wasForming) {
       topology.switches().keySet().forEach(outdated);
     }
     wasForming = forming.isPresent();
     if (forming.isPresent()) {
-      return sw -> Step.waiting(context.rules().on(sw.id()), forming.get());
+      return sw -> Step.waiting(installed.rules().on(sw.id()), forming.get());
     }
     ForwardingPlan before = transition.plan;
-    ForwardingPlan plan = before.next(snapshots.take(topology, settings));
-    times = times.after(before, plan, stored, context.nanoTime());
+    ForwardingPlan plan = before.next(snapshots.take(image, installed, settings));
+    times = times.after(before, plan, installed, context.nanoTime());
     if (!hasCaughtUp && context.hasCaughtUp()) {
       hasCaughtUp = true;
       times = topology.links().isEmpty() ? times : times.withStart(context.nanoTime());
@@ -157,7 +160,11 @@ final class Forwarder {
         .forEach(outdated);
     unmanaged.follow(before.graph.tree, plan.graph.tree);
     return new ForwardingRules(
-        context, transition, others, demand, (dpid, host) -> needs.contains(new Need(dpid, host)));
+        installed.rules(),
+        new Transition(plan, installed, context::isSettled, times, context.nanoTime()),
+        others,
+        demand,
+        (dpid, host) -> needs.contains(new Need(dpid, host)));
   }
 
   private Optional<Wait> untilFormed(Topology topology) {

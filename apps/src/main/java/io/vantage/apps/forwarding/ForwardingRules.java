@@ -19,7 +19,7 @@ import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.RuleSteps;
 import io.vantage.northbound.Step;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * @param isNeeded tests whether a packet has just missed a rule that is installed only on demand
  */
 record ForwardingRules(
-    InternalContext context,
+    OwnRules stored,
     Transition transition,
     OtherApps others,
     RuleDemand demand,
@@ -63,7 +63,7 @@ record ForwardingRules(
         plan.topology.linksFrom(sw.id()).stream()
             .filter(plan.snapshot.detours().cables::contains)
             .toList();
-    return DetourRules.common(sw.id(), cables, context.name());
+    return DetourRules.common(sw.id(), cables, stored.owner());
   }
 
   private DesiredRules detours(SwitchInfo sw, SwitchSetup setup) {
@@ -71,7 +71,7 @@ record ForwardingRules(
     return new DesiredRules(
         plan.hasDetours(sw) ? plan.snapshot.detours().rulesOn(sw.id()) : List.of(),
         List.of(),
-        setup.groups().stream().map(each -> DetourRules.group(each, context.name())).toList());
+        setup.groups().stream().map(each -> DetourRules.group(each, stored.owner())).toList());
   }
 
   private DesiredRules tables(SwitchInfo sw, SwitchSetup setup) {
@@ -84,7 +84,7 @@ record ForwardingRules(
             .filter(port -> setup.roles().containsKey(port.number()))
             .map(port -> new FloodPort(port, setup.roles().get(port.number())))
             .toList();
-    Set<Integer> withEgress = Egress.of(context.network(), sw.id()).ports();
+    Set<Integer> withEgress = Egress.of(stored.view(), sw.id()).ports();
     List<FlowRule> rules =
         new ArrayList<>(
             FloodRules.of(
@@ -116,7 +116,7 @@ record ForwardingRules(
     Optional<Host> host =
         topology
             .hostSeenFrom(sw.id(), key)
-            .filter(known -> demand.wants(ruleKey, known, isNeeded.test(sw.id(), key)));
+            .filter(known -> demand.wants(ruleKey, known, isNeeded.test(sw.id(), key), stored));
     int timeout = host.map(known -> demand.timeoutSeconds(sw.id(), known)).orElse(0);
     boolean awaitsGuard = host.filter(known -> others.awaitsGuard(sw.id(), known)).isPresent();
     Step<Optional<List<Integer>>> route = transition.route(sw, key, host);
@@ -134,8 +134,7 @@ record ForwardingRules(
   @Override
   public Collection<HostKey> hostsOn(SwitchInfo sw) {
     Stream<HostKey> withRules =
-        context
-            .rules()
+        stored
             .on(sw.id(), rule -> rule.hasTimeout() || !demand.isTooLarge())
             .flatMap(rule -> ForwardingLayout.destinationOf(rule).stream());
     List<Host> known = demand.isTooLarge() ? List.of() : transition.plan.topology.hosts();

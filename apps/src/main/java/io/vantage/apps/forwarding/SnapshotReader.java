@@ -1,31 +1,38 @@
 package io.vantage.apps.forwarding;
 
+import com.google.common.base.Equivalence;
 import com.google.common.collect.Maps;
 import io.vantage.apps.facts.Detour;
 import io.vantage.apps.forwarding.plan.ForwardingPlan;
+import io.vantage.apps.forwarding.plan.Installed;
 import io.vantage.apps.forwarding.plan.Snapshot;
 import io.vantage.apps.forwarding.protection.Cables;
+import io.vantage.apps.forwarding.protection.DetourRules;
 import io.vantage.apps.forwarding.protection.Detours;
 import io.vantage.apps.forwarding.protection.ProtectionStatus;
 import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
+import io.vantage.network.ProtectedPorts;
 import io.vantage.network.SharedPorts;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.Recomputation;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
 import io.vantage.path.SpanningTree;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * Reads the inputs of the {@link ForwardingPlan}. The parts that are expensive to derive are reused
@@ -33,30 +40,34 @@ import java.util.stream.IntStream;
  */
 final class SnapshotReader implements Input {
   private final InternalContext context;
-  private final StoredRules stored;
   private final RuleDemand demand;
   private final Facts<Detour> published;
   private final Runnable onChange;
-
-  /** Another object after each change of the measurements or the weights of links. */
-  private volatile Object metrics = new Object();
 
   private final Derived<Detours> detours = new Derived<>();
   private final Derived<SpanningTree.InUse> inUse = new Derived<>();
   private final Derived<Map<Link, Long>> costs = new Derived<>();
 
-  /** A value that is computed again only if one of its sources is another instance. */
+  /** A value that is computed again only if it is outdated, or a source is another instance. */
   private static final class Derived<T> {
-    private Object[] sources = {};
-    private Optional<T> value = Optional.empty();
+    private final AtomicLong firstValidVersion = new AtomicLong();
+    private long version = -1;
+    private List<Object> sources = List.of();
+    private T value;
 
-    T get(Supplier<T> compute, Object... latest) {
-      if (value.isEmpty()
-          || IntStream.range(0, latest.length).anyMatch(i -> latest[i] != sources[i])) {
-        value = Optional.of(compute.get());
-        sources = latest;
+    /** Rejects values from images before this one. Thread-safe. */
+    void outdate(NetworkView view) {
+      firstValidVersion.accumulateAndGet(view.version(), Math::max);
+    }
+
+    T get(NetworkView image, Supplier<T> compute, Object... latest) {
+      if (version < firstValidVersion.get()
+          || !Equivalence.identity().pairwise().equivalent(sources, List.of(latest))) {
+        value = compute.get();
+        version = image.version();
+        sources = List.of(latest);
       }
-      return value.get();
+      return value;
     }
   }
 
@@ -65,10 +76,8 @@ final class SnapshotReader implements Input {
    *
    * @param onChange runs on any thread when the next snapshot may differ, apart from its hosts
    */
-  SnapshotReader(
-      InternalContext context, StoredRules stored, RuleDemand demand, Runnable onChange) {
+  SnapshotReader(InternalContext context, RuleDemand demand, Runnable onChange) {
     this.context = context;
-    this.stored = stored;
     this.demand = demand;
     this.onChange = onChange;
     this.published = new Facts<>(context, Detour.class);
@@ -77,25 +86,40 @@ final class SnapshotReader implements Input {
   @Override
   public void watch(InternalContext app, Recomputation rules) {
     published.affecting((detour, outdated) -> onChange.run()).watch(app, rules);
-    app.onEvent((partition, index, event) -> {
+    OwnRules own = app.rules();
+    app.onEvent((_, _, event) -> {
       boolean changesMetrics =
-          LinkMeasurement.isChangedBy(event)
-              || LinkMetrics.isConfiguredBy(event)
-              || event instanceof NetworkEvent.PartitionRestored;
+          LinkMeasurement.isChangedBy(event) || LinkMetrics.isConfiguredBy(event);
+      boolean changesFlooding = mayChangeFlooding(event, own);
       if (changesMetrics) {
-        metrics = new Object();
+        costs.outdate(own.view());
       }
-      if (changesMetrics || SharedPorts.isChangedBy(event) || stored.mayChangeFlooding(event)) {
+      if (changesFlooding || (changesMetrics && !own.view().topology().failedLinks().isEmpty())) {
+        inUse.outdate(own.view());
+      }
+      if (changesMetrics || changesFlooding || SharedPorts.isChangedBy(event)) {
         onChange.run();
       }
     });
   }
 
-  Snapshot take(Topology topology, Forwarding.Settings settings) {
+  /** Returns whether an event may change the roles of ports, or the detours of failed links. */
+  private static boolean mayChangeFlooding(NetworkEvent event, OwnRules own) {
+    return event instanceof NetworkEvent.PortChanged
+        || ProtectedPorts.isChangedBy(event)
+        || own.changedBy(event)
+            .map(FlowEntry::rule)
+            .filter(rule -> FloodPort.isStoredIn(rule) || DetourRules.includes(rule))
+            .isPresent();
+  }
+
+  Snapshot take(NetworkView image, Installed stored, Forwarding.Settings settings) {
+    Topology topology = image.topology();
     Set<ConnectPoint> shared = context.floodTree().sharedPorts();
     Set<Detour> facts = published.all();
     Detours intact =
         detours.get(
+            image,
             () ->
                 new Detours(
                     facts, new Cables(topology, SpanningTree.sharedPorts(topology, shared))),
@@ -110,28 +134,30 @@ final class SnapshotReader implements Input {
         shared,
         metric == Metric.HOPS
             ? Map.of()
-            : costs.get(() -> costs(topology, metric), topology.links(), metric, metrics),
+            : costs.get(image, () -> costs(image, metric), topology.links(), metric),
         intact,
         inUse.get(
-            () -> Snapshot.inUse(topology, intact, stored, detour -> !hasTags || isWide(detour)),
+            image,
+            () ->
+                Snapshot.inUse(
+                    topology, intact, stored, detour -> !hasTags || isWide(detour, image)),
             intact,
-            stored.version(),
-            hasTags ? metrics : Boolean.FALSE),
+            hasTags),
         settings.multipath(),
         settings.protection(),
-        demand.hasRoomForAll(),
+        demand.hasRoomForAll(topology),
         demand.fullSwitches());
   }
 
-  private boolean isWide(Detour detour) {
-    return ProtectionStatus.narrowLinkOf(detour, context.network()).isEmpty();
+  private static boolean isWide(Detour detour, NetworkView image) {
+    return ProtectionStatus.narrowLinkOf(detour, image).isEmpty();
   }
 
   /** Latencies count in whole milliseconds, so that noise seldom changes a path. */
-  private Map<Link, Long> costs(Topology topology, Metric metric) {
-    LinkMetrics measured = LinkMetrics.of(context.network());
+  private static Map<Link, Long> costs(NetworkView image, Metric metric) {
+    LinkMetrics measured = LinkMetrics.of(image);
     return Maps.toMap(
-        topology.links(),
+        image.topology().links(),
         link -> Math.max(1, measured.cost(link, metric) / (metric == Metric.LATENCY ? 1000 : 1)));
   }
 }

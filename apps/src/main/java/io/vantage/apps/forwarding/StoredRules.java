@@ -3,7 +3,6 @@ package io.vantage.apps.forwarding;
 import io.vantage.apps.facts.Detour;
 import io.vantage.apps.forwarding.plan.Installed;
 import io.vantage.apps.forwarding.plan.PortRole;
-import io.vantage.apps.forwarding.plan.Transition;
 import io.vantage.apps.forwarding.protection.DetourRules;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -12,90 +11,49 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.HostKey;
-import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.OwnRules;
+import io.vantage.northbound.SwitchMemo;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
- * Reads what is {@link Installed} from the rules and groups in the replicated state. Thread-safe.
+ * Reads what is {@link Installed} from the app's rules and groups. Thread-safe.
+ *
+ * @param rules shows one image to a planner, and the latest state to packets
  */
-final class StoredRules implements Installed {
-  private static final int MAX_DRAINING = 65_536;
+record StoredRules(OwnRules rules, RuleHistory history, SwitchMemo<Flooding> flooding)
+    implements Installed {
 
-  private final InternalContext context;
-  private final OwnRules rules;
-  private final Function<DatapathId, SortedMap<Integer, Order<PortRole>>> roles;
-  private final Function<DatapathId, Boolean> mayFloodUnknownHosts;
-  private final ExpiringSet<HostKey> draining;
-  private volatile long detoursChangedNanos;
-  private volatile Object version = new Object();
+  /** What a switch has been told about floods. */
+  record Flooding(SortedMap<Integer, Order<PortRole>> roles, boolean mayFloodUnknownHosts) {}
 
   StoredRules(InternalContext context) {
-    this.context = context;
-    rules = context.rules();
-    roles = rules.cache(FloodPort::isStoredIn, this::readRoles);
-    Predicate<FlowRule> floodsUnicast = rule -> rule.priority() == ForwardingLayout.TO_UNKNOWN_HOST;
-    // A switch without any flood rules may get them at any moment.
-    mayFloodUnknownHosts =
-        rules.cache(
-            floodsUnicast.or(FloodPort::isStoredIn),
-            dpid ->
-                !rules.entries(dpid, entry -> floodsUnicast.test(entry.rule())).isEmpty()
-                    || rules.on(dpid, FloodPort::isStoredIn).findAny().isEmpty());
-    draining = new ExpiringSet<>(MAX_DRAINING, Transition.DRAIN_TIME, context::nanoTime);
-    detoursChangedNanos = context.nanoTime();
-    context.onEvent((partition, index, event) -> {
-      rules
-          .changedBy(event)
-          .flatMap(entry -> ForwardingLayout.destinationOf(entry.rule()))
-          .ifPresent(draining::renew);
-      if (rules.changedBy(event).map(FlowEntry::rule).filter(DetourRules::isOfDetour).isPresent()) {
-        detoursChangedNanos = context.nanoTime();
-      }
-      if (mayChangeFlooding(event)) {
-        version = new Object();
-      }
-    });
+    this(context.rules(), new RuleHistory(context), new SwitchMemo<>(StoredRules::readFlooding));
   }
 
-  /** Returns whether an event may change the roles of ports, or the detours of failed links. */
-  boolean mayChangeFlooding(NetworkEvent event) {
-    return event instanceof NetworkEvent.PartitionRestored
-        || event instanceof NetworkEvent.PortChanged
-        || ProtectedPorts.isChangedBy(event)
-        || rules
-            .changedBy(event)
-            .map(FlowEntry::rule)
-            .filter(rule -> FloodPort.isStoredIn(rule) || DetourRules.includes(rule))
-            .isPresent();
-  }
-
-  /** Returns another object after each such event. */
-  Object version() {
-    return version;
+  StoredRules in(NetworkView image) {
+    return new StoredRules(new OwnRules(image, rules.owner()), history, flooding);
   }
 
   @Override
   public SortedMap<Integer, Order<PortRole>> roles(DatapathId dpid) {
-    return roles.apply(dpid);
+    return flooding.get(rules, dpid).roles;
   }
 
-  private SortedMap<Integer, Order<PortRole>> readRoles(DatapathId dpid) {
+  private static Flooding readFlooding(OwnRules rules, DatapathId dpid) {
+    List<FlowEntry> entries = FloodPort.entriesOn(dpid, rules);
     SortedMap<Integer, Order<PortRole>> byPort = new TreeMap<>();
-    for (FlowEntry entry : rules.entries(dpid, each -> FloodPort.isStoredIn(each.rule()))) {
+    for (FlowEntry entry : entries) {
       FloodPort stored = FloodPort.of(entry.rule());
-      Port port = context.network().topology().ports().get(stored.port());
+      Port port = rules.view().topology().ports().get(stored.port());
       if (entry.state() != FlowState.PENDING_REMOVE
           && port != null
           && stored.equals(new FloodPort(port, stored.role()))) {
@@ -104,7 +62,12 @@ final class StoredRules implements Installed {
         byPort.putIfAbsent(stored.port().port(), new Order<>(PortRole.NONE, /* isPending= */ true));
       }
     }
-    return Collections.unmodifiableSortedMap(byPort);
+    int floodsUnicast = ForwardingLayout.TO_UNKNOWN_HOST;
+    // A switch without any flood rules may get them at any moment.
+    return new Flooding(
+        Collections.unmodifiableSortedMap(byPort),
+        !rules.entries(dpid, floodsUnicast, floodsUnicast).isEmpty()
+            || entries.stream().allMatch(entry -> entry.state() == FlowState.PENDING_REMOVE));
   }
 
   @Override
@@ -115,30 +78,30 @@ final class StoredRules implements Installed {
 
   @Override
   public Optional<Long> drainingUntilNanos(HostKey host) {
-    return draining.expiryOf(host);
+    return history.drainingUntilNanos(host);
   }
 
   @Override
   public boolean mayFloodUnknownHosts(DatapathId dpid) {
-    return mayFloodUnknownHosts.apply(dpid);
+    return flooding.get(rules, dpid).mayFloodUnknownHosts;
   }
 
   @Override
   public Optional<GroupUse> groupUse(ConnectPoint port) {
-    return DetourRules.groupAt(port, context.network())
+    return DetourRules.groupAt(port, rules.view())
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
         .map(any -> {
-          Set<String> owners = ProtectedPorts.users(port, context.network());
+          Set<String> owners = ProtectedPorts.users(port, rules.view());
           if (owners.isEmpty()) {
             return GroupUse.NOBODY;
           }
-          return owners.contains(context.name()) ? GroupUse.OWN_RULES : GroupUse.OTHERS_ONLY;
+          return owners.contains(rules.owner()) ? GroupUse.OWN_RULES : GroupUse.OTHERS_ONLY;
         });
   }
 
   @Override
   public boolean isChosen(Detour detour) {
-    return DetourRules.groupInto(detour, context.network())
+    return DetourRules.groupInto(detour, rules.view())
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
         .isPresent();
   }
@@ -153,12 +116,13 @@ final class StoredRules implements Installed {
 
   @Override
   public boolean isOnDetour(DatapathId dpid) {
-    return !rules.entries(dpid, entry -> DetourRules.isOfDetour(entry.rule())).isEmpty();
+    return DetourRules.entriesOn(dpid, rules).stream()
+        .anyMatch(entry -> DetourRules.isOfDetour(entry.rule()));
   }
 
   @Override
   public long detoursChangedNanos() {
-    return detoursChangedNanos;
+    return history.detoursChangedNanos();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.DesiredEntry;
@@ -14,20 +15,26 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.RuleChanges;
+import io.vantage.northbound.Step;
+import io.vantage.northbound.Wait;
+import io.vantage.path.Paths;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 
 /**
  * Takes one intent through the steps of a {@link ChangePlan}. The rules and groups that the intent
@@ -37,7 +44,7 @@ final class Installation {
   /** After this time, a step that the switches have not confirmed is reported. */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
-  private final InternalContext context;
+  private final Paths paths;
   private final IntentRules all;
 
   // What the steps so far have requested.
@@ -62,12 +69,16 @@ final class Installation {
    */
   record Progress(IntentStatus.State state, String reason) {
     static final Progress WAITING = new Progress(IntentStatus.State.INSTALLING, "");
+    static final Progress LATE =
+        new Progress(
+            IntentStatus.State.INSTALLING,
+            "switches have not confirmed its rules within " + CONFIRM_TIMEOUT.toSeconds() + " s");
     static final Progress DONE = new Progress(IntentStatus.State.INSTALLED, "");
   }
 
   /** Creates an installation without a target, which continues from stored rules. */
-  Installation(InternalContext context, IntentRules all, DesiredRules stored) {
-    this.context = context;
+  Installation(Paths paths, IntentRules all, DesiredRules stored) {
+    this.paths = paths;
     this.all = all;
     addRequested(stored);
   }
@@ -97,8 +108,7 @@ final class Installation {
   }
 
   private boolean isIngress(FlowRule rule) {
-    return rule.match().get(Field.IN_PORT).isPresent()
-        && context.paths().isEdge(ChangePlan.ingress(rule));
+    return rule.match().get(Field.IN_PORT).isPresent() && paths.isEdge(ChangePlan.ingress(rule));
   }
 
   /** Returns whether the existing rules include all actions of the given rules. */
@@ -138,30 +148,39 @@ final class Installation {
   }
 
   /** Starts the next step if the switches have confirmed the previous one. */
-  Progress advance() {
-    long since = waitingSinceNanos.orElse(context.nanoTime());
+  Step<Progress> advance(OwnRules stored, long nowNanos) {
+    long since = waitingSinceNanos.orElse(nowNanos);
     waitingSinceNanos = OptionalLong.of(since);
-    boolean isLate = context.nanoTime() - since >= CONFIRM_TIMEOUT.toNanos();
-    Optional<Progress> obstacle =
-        Stream.concat(
-                target.rules().stream().map(this::progressOf),
-                target.groups().stream().map(this::progressOf))
-            .filter(each -> !each.equals(Progress.DONE))
-            .max(Comparator.comparing(Progress::state));
-    if (obstacle.isPresent()) {
-      return isLate && obstacle.get().equals(Progress.WAITING)
-          ? new Progress(
-              IntentStatus.State.INSTALLING,
-              "switches have not confirmed its rules within " + CONFIRM_TIMEOUT.toSeconds() + " s")
-          : obstacle.get();
+    long deadline = since + CONFIRM_TIMEOUT.toNanos();
+    boolean isLate = nowNanos - deadline >= 0;
+    Map<DatapathId, Progress> obstacles = new LinkedHashMap<>();
+    BinaryOperator<Progress> worse = BinaryOperator.maxBy(Comparator.comparing(Progress::state));
+    BiConsumer<DatapathId, Progress> check =
+        (dpid, progress) -> {
+          if (!progress.equals(Progress.DONE)) {
+            obstacles.merge(dpid, progress, worse);
+          }
+        };
+    target.rules().forEach(rule -> check.accept(rule.dpid(), progressOf(rule, stored)));
+    target.groups().forEach(group -> check.accept(group.dpid(), progressOf(group, stored)));
+    if (obstacles.isEmpty() && !isLate && !steps.isEmpty()) {
+      deleted.stream()
+          .filter(rule -> awaitsDeletion(rule, stored))
+          .forEach(rule -> obstacles.put(rule.dpid(), Progress.WAITING));
     }
-    if (!isLate && !steps.isEmpty() && deleted.stream().anyMatch(this::awaitsDeletion)) {
-      return Progress.WAITING;
+    if (!obstacles.isEmpty()) {
+      Progress worst = obstacles.values().stream().reduce(worse).orElseThrow();
+      Set<Wait> waits = new HashSet<>();
+      obstacles.keySet().forEach(dpid -> waits.add(new Wait.PossibleChange(dpid)));
+      if (!isLate && worst.equals(Progress.WAITING)) {
+        waits.add(new Wait.Deadline(deadline));
+      }
+      return new Step<>(isLate && worst.equals(Progress.WAITING) ? Progress.LATE : worst, waits);
     }
     waitingSinceNanos = OptionalLong.empty();
     if (!steps.isEmpty()) {
       startStep(steps.remove());
-      return advance();
+      return advance(stored, nowNanos);
     }
     deleted = List.of();
     inUse.clear();
@@ -169,7 +188,7 @@ final class Installation {
     if (target.routes().stream().allMatch(route -> route.backup().isEmpty())) {
       inUse.putAll(rules);
     }
-    return Progress.DONE;
+    return Step.done(Progress.DONE);
   }
 
   private void startStep(RuleChanges step) {
@@ -182,24 +201,23 @@ final class Installation {
   }
 
   /** A disconnected switch delays nothing. */
-  private boolean awaitsDeletion(FlowRule rule) {
-    return context.network().topology().connected().contains(rule.dpid())
-        && (context.rules().get(rule.key()).isPresent()
-            || context.rules().isBeingRemoved(rule.key()));
+  private static boolean awaitsDeletion(FlowRule rule, OwnRules stored) {
+    return stored.view().topology().connected().contains(rule.dpid())
+        && (stored.get(rule.key()).isPresent() || stored.isBeingRemoved(rule.key()));
   }
 
-  private Progress progressOf(FlowRule rule) {
+  private Progress progressOf(FlowRule rule, OwnRules stored) {
     return !steps.isEmpty() && rule.equals(inUse.get(rule.key()))
         ? Progress.DONE
         : progress(
             rule.equals(rules.get(rule.key())),
-            context.rules().get(rule.key()).filter(entry -> entry.rule().equals(rule)));
+            stored.get(rule.key()).filter(entry -> entry.rule().equals(rule)));
   }
 
-  private Progress progressOf(Group group) {
+  private Progress progressOf(Group group, OwnRules stored) {
     return progress(
         group.equals(groups.get(group.key())),
-        context.network().groups(group.dpid()).stream()
+        stored.view().groups(group.dpid()).stream()
             .filter(
                 entry -> entry.group().equals(group) && entry.state() != FlowState.PENDING_REMOVE)
             .findFirst());

@@ -6,9 +6,11 @@ import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.NetworkView;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.StateKey;
 import io.vantage.network.topology.Topology;
@@ -17,6 +19,8 @@ import io.vantage.northbound.AppMap.Versioned;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.RuleChanges;
+import io.vantage.northbound.RuleSteps;
+import io.vantage.northbound.Wait;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
 import io.vantage.path.Reservations;
@@ -24,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +64,6 @@ final class IntentPlanner {
   private final InternalContext context;
   private final AppMap<Optional<Intent>> intents;
   private final AppMap<IntentStatus> statuses;
-  private final Runnable onProgress;
   private final Runnable onPublished;
   private final Map<String, ManagedIntent> managedIntents = new TreeMap<>();
 
@@ -88,7 +93,8 @@ final class IntentPlanner {
   /** The sum of the bandwidth that the managed intents have reserved. */
   private Reservations reserved = Reservations.NONE;
 
-  private final IntentRules rules;
+  private final IntentRules rules = new IntentRules();
+  private NetworkView image;
   private Topology topology;
   private Set<ConnectPoint> protectedPorts;
 
@@ -102,25 +108,22 @@ final class IntentPlanner {
    *
    * @param intents the stored intents. A value is {@code Optional.empty()} if it cannot be decoded.
    *     The rules of such an intent stay as they are
-   * @param onProgress is called on any thread when {@link #update} has something to do
    * @param onPublished is called on any thread when {@link #publishStatuses} can go on
    */
   IntentPlanner(
       InternalContext context,
       AppMap<Optional<Intent>> intents,
       AppMap<IntentStatus> statuses,
-      IntentRules rules,
-      Runnable onProgress,
+      NetworkView image,
       Runnable onPublished) {
-    this.rules = rules;
-    this.unclaimed = rules.takeOver();
+    this.image = image;
+    this.unclaimed = rules.takeOver(context.rulesIn(image));
     this.context = context;
     this.intents = intents;
     this.statuses = statuses;
-    this.onProgress = onProgress;
     this.onPublished = onPublished;
-    this.topology = context.network().topology();
-    this.protectedPorts = ProtectedPorts.all(context.network());
+    this.topology = image.topology();
+    this.protectedPorts = ProtectedPorts.all(image);
     this.nextReviewNanos = context.nanoTime() + REVIEW_INTERVAL.toNanos();
     takeOver();
   }
@@ -164,7 +167,8 @@ final class IntentPlanner {
   private ManagedIntent add(String key, Versioned<Intent> entry) {
     DesiredRules stored =
         Objects.requireNonNullElse(unclaimed.remove(entry.value().id()), DesiredRules.NOTHING);
-    ManagedIntent managed = new ManagedIntent(key, entry, new Installation(context, rules, stored));
+    ManagedIntent managed =
+        new ManagedIntent(key, entry, new Installation(context.paths(), rules, stored));
     claim(managed, stored.rules());
     managedIntents.put(key, managed);
     return managed;
@@ -188,18 +192,16 @@ final class IntentPlanner {
   }
 
   /**
-   * Does all work that is due.
+   * Takes each intent as far as an image allows.
    *
    * @param changed keys of intents that were added, changed or removed
-   * @param haveDetoursChanged whether other ports may be protected than before
+   * @param outdated gets the switches whose rules have changed
    */
-  void update(Set<String> changed, boolean haveDetoursChanged) {
-
-    changed.forEach(key -> reloadIntent(key));
+  RuleSteps plan(NetworkView latest, Set<String> changed, Consumer<DatapathId> outdated) {
+    image = latest;
+    changed.forEach(this::reloadIntent);
     checkTopology();
-    if (haveDetoursChanged) {
-      followDetours();
-    }
+    followDetours();
     if (resourcesReleased) {
       resourcesReleased = false;
       managedIntents.values().stream()
@@ -211,11 +213,14 @@ final class IntentPlanner {
       nextReviewNanos = context.nanoTime() + REVIEW_INTERVAL.toNanos();
       review();
     }
-    List.copyOf(unfinished).forEach(this::advance);
+    long now = context.nanoTime();
+    Set<Wait> waits = new HashSet<>();
+    List.copyOf(unfinished).forEach(managed -> waits.addAll(advance(managed, now)));
     if (resourcesReleased) {
-      onProgress.run();
+      waits.add(new Wait.Deadline(now));
     }
     publishStatuses();
+    return rules.asSteps(waits, outdated);
   }
 
   private void reloadIntent(String key) {
@@ -244,7 +249,7 @@ final class IntentPlanner {
   }
 
   private void checkTopology() {
-    Topology latest = context.network().topology();
+    Topology latest = image.topology();
     if (latest == topology) {
       return;
     }
@@ -266,8 +271,11 @@ final class IntentPlanner {
   /** Keeps the routes of the intents, but lets their rules use the groups that exist now. */
   private void followDetours() {
     Set<ConnectPoint> before = protectedPorts;
-    protectedPorts = ProtectedPorts.all(context.network());
-    Set<ConnectPoint> changed = Sets.symmetricDifference(before, protectedPorts);
+    protectedPorts = ProtectedPorts.all(image);
+    Set<ConnectPoint> changed = Sets.symmetricDifference(before, protectedPorts).immutableCopy();
+    if (changed.isEmpty()) {
+      return;
+    }
     for (ManagedIntent managed : managedIntents.values()) {
       List<Route> routes = managed.compilation().desiredState().routes();
       if (routes.stream().flatMap(Route::links).map(Link::from).anyMatch(changed::contains)) {
@@ -304,7 +312,7 @@ final class IntentPlanner {
         managed.intent(),
         previousRoutes,
         topology,
-        LinkMetrics.of(context.network()),
+        LinkMetrics.of(image),
         reserved.minus(managed.reservations()),
         protectedPorts);
   }
@@ -333,7 +341,7 @@ final class IntentPlanner {
   }
 
   private long cost(List<Route> routes, Metric metric) {
-    LinkMetrics metrics = LinkMetrics.of(context.network());
+    LinkMetrics metrics = LinkMetrics.of(image);
     return routes.stream()
         .flatMap(route -> route.path().links().stream())
         .mapToLong(link -> metrics.cost(link, metric))
@@ -367,9 +375,10 @@ final class IntentPlanner {
     dirtyStatuses.add(managed.key);
   }
 
-  private void advance(ManagedIntent managed) {
+  private Set<Wait> advance(ManagedIntent managed, long nowNanos) {
     IntentStatus before = managed.status();
-    if (managed.advance()) {
+    Set<Wait> waits = managed.advance(context.rulesIn(image), nowNanos);
+    if (waits.isEmpty()) {
       unfinished.remove(managed);
       Set<FlowKey> kept = managed.installation.keys();
       resourcesReleased |=
@@ -378,6 +387,7 @@ final class IntentPlanner {
     if (!before.equals(managed.status())) {
       dirtyStatuses.add(managed.key);
     }
+    return waits;
   }
 
   /** Marks the statuses of deleted intents for removal. */
@@ -387,7 +397,7 @@ final class IntentPlanner {
 
   /** Unlike {@link AppMap#all}, this decodes no value. */
   private Set<String> keysOf(String map) {
-    return context.network().states(context.name(), StateKey.ofMap(map)).keySet();
+    return image.states(context.name(), StateKey.ofMap(map)).keySet();
   }
 
   /**

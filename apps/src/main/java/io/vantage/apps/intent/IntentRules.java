@@ -3,44 +3,35 @@ package io.vantage.apps.intent;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.vantage.model.DatapathId;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.RuleChanges;
-import io.vantage.northbound.RuleReconciler;
+import io.vantage.northbound.RuleSteps;
+import io.vantage.northbound.Step;
+import io.vantage.northbound.Wait;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 
-/**
- * The rules and groups that all intents need right now. A {@link RuleReconciler} keeps them on the
- * switches. Used on the app's thread only.
- */
+/** The rules and groups that all intents need right now. Used on the app's thread only. */
 final class IntentRules {
-  private final InternalContext context;
-  private final RuleReconciler reconciler;
   private final Table<DatapathId, FlowKey, FlowRule> rules = HashBasedTable.create();
   private final Table<DatapathId, Integer, Group> groups = HashBasedTable.create();
-  private boolean isInCharge;
+  private final Set<DatapathId> changed = new HashSet<>();
 
-  IntentRules(InternalContext context) {
-    this.context = context;
-    this.reconciler = RuleReconciler.onLeader(context);
-  }
-
-  /** Starts from the replicated state, and returns it by intent. */
-  Map<IntentId, DesiredRules> takeOver() {
-    DesiredRules stored =
-        DesiredRules.union(
-            context.network().topology().switches().keySet().stream()
-                .map(context.rules()::on)
-                .toList());
-    isInCharge = true;
-    rules.clear();
-    groups.clear();
+  /** Starts from the stored rules, and returns them by intent. */
+  Map<IntentId, DesiredRules> takeOver(OwnRules own) {
+    Set<DatapathId> switches = own.view().topology().switches().keySet();
+    DesiredRules stored = DesiredRules.union(switches.stream().map(own::on).toList());
+    changed.addAll(switches);
     Map<IntentId, DesiredRules> byIntent = new HashMap<>();
     BinaryOperator<DesiredRules> union = (one, other) -> DesiredRules.union(List.of(one, other));
     for (FlowRule rule : stored.rules()) {
@@ -53,20 +44,28 @@ final class IntentRules {
               byIntent.merge(id, new DesiredRules(List.of(), List.of(), List.of(group)), union));
     }
     byIntent.values().forEach(each -> apply(new RuleChanges(each, DesiredRules.NOTHING)));
-    reconciler.setDesired((sw, topology) ->
-        new DesiredRules(
-            List.copyOf(rules.row(sw.id()).values()),
-            List.of(),
-            List.copyOf(groups.row(sw.id()).values())));
     return byIntent;
   }
 
-  /** Leaves the stored rules as they are, because another replica maintains them now. */
-  void handOver() {
-    if (isInCharge) {
-      isInCharge = false;
-      reconciler.removeIf(rule -> false);
-    }
+  /** Returns the rules as the steps of a planner, and reports the switches where they are new. */
+  RuleSteps asSteps(Set<Wait> waits, Consumer<DatapathId> outdated) {
+    changed.forEach(outdated);
+    changed.clear();
+    return new RuleSteps() {
+      @Override
+      public Step<DesiredRules> forSwitch(SwitchInfo sw) {
+        return Step.done(
+            new DesiredRules(
+                List.copyOf(rules.row(sw.id()).values()),
+                List.of(),
+                List.copyOf(groups.row(sw.id()).values())));
+      }
+
+      @Override
+      public Set<Wait> waits() {
+        return waits;
+      }
+    };
   }
 
   void apply(RuleChanges change) {
@@ -75,8 +74,8 @@ final class IntentRules {
     change.stale().rules().forEach(rule -> rules.row(rule.dpid()).remove(rule.key(), rule));
     change.stale().groups().forEach(group -> groups.remove(group.dpid(), group.id()));
     for (DesiredRules part : List.of(change.missing(), change.stale())) {
-      part.rules().forEach(rule -> reconciler.request(rule.dpid()));
-      part.groups().forEach(group -> reconciler.request(group.dpid()));
+      part.rules().forEach(rule -> changed.add(rule.dpid()));
+      part.groups().forEach(group -> changed.add(group.dpid()));
     }
   }
 }

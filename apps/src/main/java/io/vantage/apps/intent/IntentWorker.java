@@ -1,16 +1,21 @@
 package io.vantage.apps.intent;
 
-import io.vantage.network.NetworkEvent;
+import io.vantage.model.DatapathId;
+import io.vantage.network.NetworkView;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.RuleReconciler;
+import io.vantage.northbound.RuleSteps;
+import io.vantage.northbound.Step;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Runs the {@link Intents} app on one replica. While this replica leads the system partition, it
@@ -19,17 +24,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class IntentWorker {
 
-  /** How often this replica checks whether it has become the leader of the system partition. */
-  private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofSeconds(1);
+  /** How often the planner gets the chance to review the metrics and the statuses. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** The delay after an exception, so that a bug cannot keep the processor busy. */
   private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(5);
 
   private final Set<String> changedKeys = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean haveDetoursChanged = new AtomicBoolean();
+
+  /** Whether an intent has changed while this replica did not lead. */
+  private final AtomicBoolean hasHandedOver = new AtomicBoolean();
+
   private final InternalContext context;
-  private final IntentRules rules;
-  private final CoalescingTask planTask;
+  private final RuleReconciler reconciler;
   private final CoalescingTask publishTask;
   private final AppMap<Optional<Intent>> intents;
   private final AppMap<IntentStatus> statuses;
@@ -40,8 +47,7 @@ final class IntentWorker {
 
   IntentWorker(InternalContext context) {
     this.context = context;
-    rules = new IntentRules(context);
-    planTask = CoalescingTask.paced(context, Duration.ZERO, this::plan);
+    reconciler = RuleReconciler.onLeader(context);
     publishTask = new CoalescingTask(context, Duration.ZERO, this::publish);
     nextTryNanos = context.nanoTime();
     intents =
@@ -57,50 +63,55 @@ final class IntentWorker {
   }
 
   void start() {
-    intents.onChange((key, intent) -> {
-      changedKeys.add(key);
-      planTask.request();
-    });
-    context.onEvent((partition, index, event) -> {
-      if (ProtectedPorts.isChangedBy(event) || event instanceof NetworkEvent.PartitionRestored) {
-        haveDetoursChanged.set(true);
+    intents.onChange((key, _) -> onChange(key));
+    context.onEvent((_, _, event) -> {
+      if (ProtectedPorts.isChangedBy(event) || CoalescingTask.isTopologyChange(event)) {
+        replanIfLeader();
       }
     });
-    planTask.runOn(event ->
-        (CoalescingTask.isTopologyChange(event)
-                || event instanceof NetworkEvent.GroupChanged
-                || context.rules().changedBy(event).isPresent())
-            && context.leadsCluster());
-    context.every(TIMEOUT_CHECK_INTERVAL, this::plan);
-    context.onClusterLeader(this::plan);
+    context.every(CHECK_INTERVAL, this::replanIfLeader);
+    context.onClusterLeader(() -> {
+      planner = Optional.empty();
+      reconciler.replan();
+    });
+    reconciler.setPlanner(this::plan);
+  }
+
+  private void replanIfLeader() {
+    if (context.leadsCluster()) {
+      reconciler.replan();
+    }
+  }
+
+  private void onChange(String key) {
+    if (context.leadsCluster()) {
+      changedKeys.add(key);
+      reconciler.replan();
+    } else {
+      hasHandedOver.set(true);
+    }
   }
 
   private void publish() {
     planner.filter(any -> context.leadsCluster()).ifPresent(IntentPlanner::publishStatuses);
   }
 
-  private void plan() {
-    if (!context.leadsCluster()) {
-      rules.handOver();
-      planner = Optional.empty();
-      changedKeys.clear();
-      return;
-    }
+  private RuleSteps plan(NetworkView image, Consumer<DatapathId> outdated) {
     long now = context.nanoTime();
     if (now - nextTryNanos < 0) {
-      return;
+      return sw -> Step.done(context.rulesIn(image).on(sw.id()));
     }
-    Optional<IntentPlanner> before = planner;
+    Optional<IntentPlanner> before = hasHandedOver.getAndSet(false) ? Optional.empty() : planner;
     planner = Optional.empty();
     nextTryNanos = now + FAILURE_BACKOFF.toNanos(); // stays in effect if the code below throws
     Set<String> keys = new HashSet<>(changedKeys);
     changedKeys.removeAll(keys);
     IntentPlanner current =
-        before.orElseGet(() ->
-            new IntentPlanner(
-                context, intents, statuses, rules, planTask::request, publishTask::request));
-    current.update(keys, haveDetoursChanged.getAndSet(false));
+        before.orElseGet(
+            () -> new IntentPlanner(context, intents, statuses, image, publishTask::request));
+    RuleSteps steps = current.plan(image, keys, outdated);
     planner = Optional.of(current);
     nextTryNanos = now;
+    return steps;
   }
 }

@@ -8,6 +8,9 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppMap.Versioned;
+import io.vantage.northbound.OwnRules;
+import io.vantage.northbound.Step;
+import io.vantage.northbound.Wait;
 import io.vantage.path.Reservations;
 import java.util.HashSet;
 import java.util.List;
@@ -160,18 +163,20 @@ final class ManagedIntent {
     return !target().layers().isEmpty();
   }
 
-  /** Continues the installation, and returns whether it is complete. */
-  boolean advance() {
-    Installation.Progress progress = installation.advance();
+  /**
+   * Continues the installation, and returns what it waits for. It is complete if there is nothing.
+   */
+  Set<Wait> advance(OwnRules stored, long nowNanos) {
+    Step<Installation.Progress> step = installation.advance(stored, nowNanos);
+    Installation.Progress progress = step.value();
     if (compilation instanceof Installable) {
       state = progress.state();
       reason = progress.reason();
     }
-    boolean isDone = progress.equals(Installation.Progress.DONE);
-    if (isDone) {
+    if (step.waits().isEmpty()) {
       rulesAreOfThisVersion = needsRules();
     }
-    return isDone;
+    return step.waits();
   }
 
   Reservations reservations() {

@@ -12,10 +12,10 @@ import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
+import io.vantage.northbound.SwitchMemo;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Applies the mirrors of a switch to packet-outs whose frames have not passed that switch's tables,
@@ -30,7 +30,10 @@ final class PacketOutCopies implements PacketInterceptor {
   private final ExpiringSet<SeenFrame> recentPacketIns;
 
   /** Caches the mirror rules of each switch, sorted by descending priority. */
-  private final Function<DatapathId, List<FlowRule>> rules;
+  private final SwitchMemo<List<FlowRule>> rules =
+      new SwitchMemo<>((stored, dpid) -> stored.on(dpid, RuleList::isPolicyRule).toList());
+
+  private final OwnRules own;
 
   /** A frame that came from a switch as a packet-in, so that switch has already mirrored it. */
   private record SeenFrame(DatapathId dpid, int frameHash) {}
@@ -38,14 +41,12 @@ final class PacketOutCopies implements PacketInterceptor {
   PacketOutCopies(InternalContext context) {
 
     this.recentPacketIns = new ExpiringSet<>(MAX_SEEN, SEEN_LIFETIME, context::nanoTime);
-    OwnRules own = context.rules();
-    this.rules =
-        own.cache(RuleList::isPolicyRule, dpid -> own.on(dpid, RuleList::isPolicyRule).toList());
+    this.own = context.rules();
   }
 
   @Override
   public boolean onPacketIn(PacketIn packet, Switch from) {
-    if (!rules.apply(from.id()).isEmpty()) {
+    if (!rules.get(own, from.id()).isEmpty()) {
       SeenFrame frame = new SeenFrame(from.id(), Arrays.hashCode(packet.data()));
       recentPacketIns.renew(frame);
     }
@@ -54,7 +55,7 @@ final class PacketOutCopies implements PacketInterceptor {
 
   @Override
   public List<Action> copies(DatapathId dpid, byte[] frame) {
-    List<FlowRule> mirrors = rules.apply(dpid);
+    List<FlowRule> mirrors = rules.get(own, dpid);
     if (mirrors.isEmpty()
         || recentPacketIns.contains(new SeenFrame(dpid, Arrays.hashCode(frame)))) {
       return List.of();

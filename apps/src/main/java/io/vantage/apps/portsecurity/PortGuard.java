@@ -3,7 +3,6 @@ package io.vantage.apps.portsecurity;
 import io.vantage.apps.policy.Policy;
 import io.vantage.apps.support.HeldPackets;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
@@ -14,6 +13,7 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.NetworkView;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.Input;
@@ -29,7 +29,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /** Runs the {@link PortSecurity} app on one replica, for the switches whose master it is. */
 final class PortGuard {
@@ -43,17 +42,12 @@ final class PortGuard {
   private final ExpiringSet<FlowRule> muted;
   private final ExpiringSet<ConnectPoint> reported;
 
-  /** The rules that each switch may have now, by descending priority. */
-  private final Function<DatapathId, List<FlowEntry>> storedRules;
-
   PortGuard(InternalContext context) {
     this.context = context;
     bindings = new Bindings(context);
     held = new HeldPackets(context);
     muted = new ExpiringSet<>(MAX_PORTS, Duration.ofSeconds(1), context::nanoTime);
     reported = new ExpiringSet<>(MAX_PORTS, SenderRules.MUTE_TIME, context::nanoTime);
-    storedRules =
-        context.rules().cache(any -> true, dpid -> context.rules().entries(dpid, any -> true));
     reconciler = RuleReconciler.onMasters(context).dependsOn(Input.PORTS, bindings);
     updates = new BindingUpdates(context, bindings);
     context.onPacketIn(PacketKind.UNCHECKED, this::hold);
@@ -62,22 +56,23 @@ final class PortGuard {
   void configure(List<PortLine> lines) {
     bindings.lines = lines;
     updates.request();
-    reconciler.setPlanner(outdated -> this::rulesOf);
+    reconciler.setPlanner((image, _) -> sw -> rulesOf(sw, image));
   }
 
-  private Step<DesiredRules> rulesOf(SwitchInfo sw) {
+  private Step<DesiredRules> rulesOf(SwitchInfo sw, NetworkView image) {
     if (!sw.hasOvsExtensions()) {
       return Step.done(Policy.block(sw, Stage.SOURCES, PortSecurity.NAME));
     }
     Set<Wait> waits = new HashSet<>();
     SenderRules builder = new SenderRules(sw);
     List<FlowRule> rules = new ArrayList<>(builder.common());
-    for (Port port : context.network().topology().portsOf(sw.id())) {
+    for (Port port : image.topology().portsOf(sw.id())) {
       ConnectPoint at = port.connectPoint();
       FlowRule trust = builder.trust(port.number());
       // A link that returns must work at once, even without the controller.
       boolean awaitsLink =
-          !(port.up() && context.isSettled(at)) && context.rules().get(trust.key()).isPresent();
+          !(port.up() && context.isSettled(at))
+              && context.rulesIn(image).get(trust.key()).isPresent();
       if (awaitsLink && port.up()) {
         waits.add(new Wait.Discovery(sw.id()));
       }
@@ -103,7 +98,7 @@ final class PortGuard {
   private boolean admit(EthernetFrame frame, PacketIn packet, Switch from, boolean hasWaited) {
     PacketFields fields = new PacketFields(packet);
     Optional<FlowEntry> deciding =
-        storedRules.apply(from.id()).stream()
+        context.network().rules(from.id()).ownedBy(context.name()).stream()
             .filter(entry -> fields.meets(entry.rule().match()))
             .findFirst();
     Port port = context.network().topology().ports().get(packet.receivedAt());

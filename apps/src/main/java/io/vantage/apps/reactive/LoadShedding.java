@@ -1,5 +1,7 @@
 package io.vantage.apps.reactive;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -33,11 +35,19 @@ final class LoadShedding {
 
   private static final Duration RULE_INTERVAL = Duration.ofMillis(100);
 
+  /** If two hosts ping each other once, each sends three frames, including its ARP reply. */
+  private static final int PACKETS_OF_A_FLOW = 4;
+
+  private static final Duration COUNTING_PERIOD = Duration.ofSeconds(10);
+  private static final int MAX_COUNTED = 65_536;
+
+  private final Multiset<HostPair> packets = HashMultiset.create();
   private final LongSupplier nanoTime;
   private final ExpiringSet<ConnectPoint> portsWithNewRules;
   private final ExpiringSet<DatapathId> overloaded;
   private final InstantSource clock;
   private long nextRulesAtNanos;
+  private long countedSinceNanos;
 
   LoadShedding(LongSupplier nanoTime, InstantSource clock) {
     this.nanoTime = nanoTime;
@@ -45,19 +55,28 @@ final class LoadShedding {
     this.clock = clock;
     this.overloaded = new ExpiringSet<>(4_096, OVERLOAD_PERIOD, nanoTime);
     this.nextRulesAtNanos = nanoTime.getAsLong();
+    this.countedSinceNanos = nextRulesAtNanos;
   }
 
   /**
-   * Returns whether a packet's pair may get its rules now. At the overloaded switches, only ten
-   * pairs a second do, because rules cost far more than a packet and many pairs never send a second
-   * one. The pairs with the most packets are the most likely to be chosen, but one port gets only
-   * one of the ten.
+   * Returns whether a packet's pair may get its rules now. Rules cost far more than a packet, and
+   * many pairs send only one or two. So at an overloaded switch, the pairs that keep sending get
+   * theirs at once, which ends their part of the load. Of the others, ten pairs a second do, and
+   * one port gets only one of the ten.
    */
-  synchronized boolean admitsRules(ConnectPoint port) {
+  synchronized boolean admitsRules(HostPair pair, ConnectPoint port) {
     if (!overloaded.contains(port.dpid())) {
       return true;
     }
     long now = nanoTime.getAsLong();
+    if (now - countedSinceNanos > COUNTING_PERIOD.toNanos() || packets.size() >= MAX_COUNTED) {
+      countedSinceNanos = now;
+      packets.clear();
+    }
+    packets.add(pair);
+    if (packets.count(pair) >= PACKETS_OF_A_FLOW) {
+      return true;
+    }
     if (now - nextRulesAtNanos < 0 || !portsWithNewRules.add(port)) {
       return false;
     }

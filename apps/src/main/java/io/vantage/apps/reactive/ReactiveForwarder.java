@@ -132,7 +132,7 @@ final class ReactiveForwarder {
   /** Installs the rules of both directions, because most packets get a reply. */
   private void install(HostPair pair, Path path) {
     if (!installing.contains(pair)
-        && shedding.admitsRules(path.from())
+        && shedding.admitsRules(pair, path.from())
         && rateLimiter.tryAcquire(path.from())
         && installing.add(pair)) {
       Topology topology = context.network().topology();

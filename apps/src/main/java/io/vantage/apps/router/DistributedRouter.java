@@ -13,6 +13,7 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.NetworkView;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppMap;
@@ -41,7 +42,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs the {@link RouterApp} on one replica, for the switches whose master it is. */
-final class DistributedRouter implements RuleSteps {
+final class DistributedRouter {
   private static final Duration REBUILD_DELAY = Duration.ofMillis(50);
   private static final int MAX_NEEDS = 16_384;
 
@@ -173,20 +174,15 @@ final class DistributedRouter implements RuleSteps {
     return false;
   }
 
-  private RuleSteps plan(Consumer<DatapathId> outdated) {
+  private RuleSteps plan(NetworkView image, Consumer<DatapathId> outdated) {
     // A restarted replica must not remove the routes that it has applied but not read yet.
     if (!hasAllRoutes && context.hasCaughtUp()) {
       rebuild();
     }
-    if (demand.update()) {
-      context.network().topology().switches().keySet().forEach(outdated);
+    if (demand.update(image.topology())) {
+      image.topology().switches().keySet().forEach(outdated);
     }
-    return this;
-  }
-
-  @Override
-  public Step<DesiredRules> forSwitch(SwitchInfo sw) {
-    return Step.done(rules.common(sw));
+    return new Steps(image);
   }
 
   private List<HostKey> ownersOf(InetAddress address) {
@@ -198,48 +194,67 @@ final class DistributedRouter implements RuleSteps {
     ownersOf(nextHop).forEach(host -> reconciler.request(dpid, host));
   }
 
-  @Override
-  public Collection<HostKey> hostsOn(SwitchInfo sw) {
-    return settings.subnets().isEmpty()
-        ? List.of()
-        : Lists.transform(context.network().topology().hosts(), HostKey::of);
-  }
+  /** The rules for one image of the network. */
+  private final class Steps implements RuleSteps {
+    private final NetworkView image;
 
-  @Override
-  public Step<List<FlowRule>> forHost(SwitchInfo sw, HostKey key) {
-    Topology topology = context.network().topology();
-    Optional<Host> known = topology.hostSeenFrom(sw.id(), key);
-    if (known.isEmpty() || !sw.hasOvsExtensions()) {
-      return Step.done(List.of());
+    Steps(NetworkView image) {
+      this.image = image;
     }
-    Host host = known.get();
-    Optional<Subnet> outside = rules.nat.outsideOf(host);
-    List<FlowRule> all = new ArrayList<>();
-    if (host.location().dpid().equals(sw.id())) {
-      all.addAll(rules.reversePaths.forSender(host));
-    }
-    outside.ifPresent(subnet -> all.addAll(rules.nat.forNeighbour(sw.id(), host, subnet)));
-    if (outside.isPresent() && !isTranslated(host)) {
-      return Step.waiting(all, new Wait.Confirmation(host.location().dpid()));
-    }
-    host.addresses().stream()
-        .filter(address -> neighbours.ownerOf(address).map(HostKey::of).equals(Optional.of(key)))
-        .sorted(Comparator.comparing(InetAddress::getHostAddress))
-        .flatMap(address -> neighbourRules(sw.id(), address, host))
-        .forEach(all::add);
-    return Step.done(all);
-  }
 
-  private Stream<FlowRule> neighbourRules(DatapathId dpid, InetAddress address, Host host) {
-    return rules.neighbourRules(dpid, address, host).stream()
-        .filter(rule -> demand.wants(rule.key(), host, needs.contains(new Need(dpid, address))))
-        .map(
-            rule -> rule.toBuilder().idleTimeoutSeconds(demand.timeoutSeconds(dpid, host)).build());
-  }
+    @Override
+    public Step<DesiredRules> forSwitch(SwitchInfo sw) {
+      return Step.done(rules.common(sw));
+    }
 
-  /** No packet may start for the outside before its last switch translates it. */
-  private boolean isTranslated(Host host) {
-    return context.rules().isInstalled(NatRules.translation(host))
-        && guarded.all().contains(guardOf(host));
+    @Override
+    public Collection<HostKey> hostsOn(SwitchInfo sw) {
+      return settings.subnets().isEmpty()
+          ? List.of()
+          : Lists.transform(image.topology().hosts(), HostKey::of);
+    }
+
+    @Override
+    public Step<List<FlowRule>> forHost(SwitchInfo sw, HostKey key) {
+      Topology topology = image.topology();
+      Optional<Host> known = topology.hostSeenFrom(sw.id(), key);
+      if (known.isEmpty() || !sw.hasOvsExtensions()) {
+        return Step.done(List.of());
+      }
+      Host host = known.get();
+      Optional<Subnet> outside = rules.nat.outsideOf(host);
+      List<FlowRule> all = new ArrayList<>();
+      if (host.location().dpid().equals(sw.id())) {
+        all.addAll(rules.reversePaths.forSender(host));
+      }
+      outside.ifPresent(subnet -> all.addAll(rules.nat.forNeighbour(sw.id(), host, subnet)));
+      if (outside.isPresent() && !isTranslated(host)) {
+        return Step.waiting(all, new Wait.Confirmation(host.location().dpid()));
+      }
+      host.addresses().stream()
+          .filter(address -> neighbours.ownerOf(address).map(HostKey::of).equals(Optional.of(key)))
+          .sorted(Comparator.comparing(InetAddress::getHostAddress))
+          .flatMap(address -> neighbourRules(sw.id(), address, host))
+          .forEach(all::add);
+      return Step.done(all);
+    }
+
+    private Stream<FlowRule> neighbourRules(DatapathId dpid, InetAddress address, Host host) {
+      return rules.neighbourRules(dpid, address, host).stream()
+          .filter(rule ->
+              demand.wants(
+                  rule.key(),
+                  host,
+                  needs.contains(new Need(dpid, address)),
+                  context.rulesIn(image)))
+          .map(rule ->
+              rule.toBuilder().idleTimeoutSeconds(demand.timeoutSeconds(dpid, host)).build());
+    }
+
+    /** No packet may start for the outside before its last switch translates it. */
+    private boolean isTranslated(Host host) {
+      return context.rulesIn(image).isInstalled(NatRules.translation(host))
+          && guarded.all().contains(guardOf(host));
+    }
   }
 }

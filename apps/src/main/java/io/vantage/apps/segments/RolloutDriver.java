@@ -15,7 +15,9 @@ import io.vantage.northbound.FactPublisher;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.RuleReconciler;
+import io.vantage.northbound.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +99,7 @@ final class RolloutDriver {
     if (stored.map(Progress::isDone).orElse(true)
         && (!lastTarget.equals(target) || wereRulesDeleted(lastTarget))) {
       appliedVersion = 0;
-      reconciler.setDesired((sw, topology) -> context.rules().on(sw.id()));
+      reconciler.removeIf(_ -> false);
       if (context.leadsCluster() && pendingStart.isDone()) {
         pendingStart = store.begin(plan(lastTarget));
       }
@@ -118,8 +120,8 @@ final class RolloutDriver {
       facts.setDesired(() ->
           stored.stream()
               .flatMap(last -> last.rollout().facts(last.isDone(), context.network().topology())));
-      reconciler.setDesired(
-          (sw, topology) -> desiredRules(sw, topology, currentPhase, isEnabled),
+      reconciler.setPlanner(
+          (image, _) -> sw -> Step.done(desiredRules(sw, image, currentPhase, isEnabled)),
           () -> stored.filter(last -> !last.isDone()).ifPresent(this::advance));
     }
     Phase phase = guard.phase();
@@ -166,18 +168,18 @@ final class RolloutDriver {
    * deleted before the rules that they lead to.
    */
   private DesiredRules desiredRules(
-      SwitchInfo sw, Topology topology, DesiredPhase currentPhase, boolean isEnabled) {
-    NetworkView view = context.network();
+      SwitchInfo sw, NetworkView image, DesiredPhase currentPhase, boolean isEnabled) {
+    OwnRules stored = context.rulesIn(image);
     if (isEnabled) {
       return DesiredRules.union(
           List.of(
-              new SegmentRules(sw, guard.resolve(currentPhase, topology))
-                  .desiredRules(context, topology),
+              new SegmentRules(sw, guard.resolve(currentPhase, image.topology()))
+                  .desiredRules(stored, context.paths()),
               DesiredRules.of(normalPort.rulesFor(sw))));
     }
-    return view.groups(sw.id()).stream()
+    return image.groups(sw.id()).stream()
             .anyMatch(entry -> entry.group().owner().equals(Segments.NAME))
-        ? DesiredRules.of(context.rules().on(sw.id()).rules())
+        ? DesiredRules.of(stored.on(sw.id()).rules())
         : DesiredRules.NOTHING;
   }
 

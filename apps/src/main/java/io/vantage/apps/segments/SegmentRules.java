@@ -20,7 +20,7 @@ import io.vantage.model.rule.Purpose;
 import io.vantage.network.Egress;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.OwnRules;
 import io.vantage.path.Paths;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -84,17 +84,17 @@ final class SegmentRules {
    * confirmed the previous one: the egress table, the groups that lead to it, and the rules that
    * tag frames. Until then, the ports and hosts of all segments are blocked.
    */
-  DesiredRules desiredRules(InternalContext context, Topology topology) {
+  DesiredRules desiredRules(OwnRules stored, Paths paths) {
     if (!sw.hasOvsExtensions()) {
       return Policy.block(sw, Stage.SEGMENTS, Segments.NAME);
     }
-    Paths paths = context.paths();
+    Topology topology = stored.view().topology();
     List<ConnectPoint> ports = topology.portsOf(sw.id()).stream().map(Port::connectPoint).toList();
     phase
         .reserved()
         .forEach(
             vlan -> add(ingressRule(DROP_FOREIGN_TAG, Field.VLAN_VID.is(vlan)).purpose(WRONG_TAG)));
-    if (Egress.of(context.network(), sw.id()).ports().isEmpty()) {
+    if (Egress.of(stored.view(), sw.id()).ports().isEmpty()) {
       blockMembers(paths);
     } else {
       ports.stream()
@@ -114,7 +114,7 @@ final class SegmentRules {
         add(egressRule(KEEP_TAG, port).output(port.port()));
       }
     }
-    boolean hasEgressEntry = context.rules().isInstalled(Egress.entry(sw.id()));
+    boolean hasEgressEntry = stored.isInstalled(Egress.entry(sw.id()));
     List<Group> groups =
         ports.stream()
             .filter(any -> hasEgressEntry)

@@ -12,6 +12,7 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.Recomputation;
 import java.util.HashSet;
 import java.util.Set;
@@ -68,9 +69,8 @@ public final class RuleDemand implements Input {
   }
 
   /** Counts the hosts, and returns whether other hosts are served on demand than before. */
-  public boolean update() {
+  public boolean update(Topology topology) {
     int maxRules = limit.getAsInt();
-    Topology topology = context.network().topology();
     long hosts = topology.hosts().size();
     Set<ConnectPoint> crowded = new HashSet<>();
     if (hosts > MAX_HOSTS_PER_PORT && hosts <= maxRules) {
@@ -102,8 +102,8 @@ public final class RuleDemand implements Input {
   }
 
   /** Returns whether all hosts get rules, and there is room for at least one host per switch. */
-  public boolean hasRoomForAll() {
-    long switches = context.network().topology().switches().size();
+  public boolean hasRoomForAll(Topology topology) {
+    long switches = topology.switches().size();
     return !isTooLarge && crowdedPorts.isEmpty() && switches * switches <= limit.getAsInt();
   }
 
@@ -120,13 +120,12 @@ public final class RuleDemand implements Input {
    *
    * @param isNeeded whether a packet has just missed the rule
    */
-  public boolean wants(FlowKey rule, Host host, boolean isNeeded) {
+  public boolean wants(FlowKey rule, Host host, boolean isNeeded, OwnRules stored) {
     if (!isOnDemand(rule.dpid(), host)) {
       return true;
     }
     boolean isInUse =
-        isNeeded
-            || context.rules().get(rule).filter(entry -> entry.rule().hasTimeout()).isPresent();
+        isNeeded || stored.get(rule).filter(entry -> entry.rule().hasTimeout()).isPresent();
     if (isInUse) {
       switchesWithNeeds.add(rule.dpid());
     }

@@ -1,5 +1,6 @@
 package io.vantage.apps.traffic;
 
+import com.google.common.base.Suppliers;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -12,7 +13,6 @@ import io.vantage.model.rule.Match;
 import io.vantage.network.NetworkView;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.AppContext;
 import io.vantage.path.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
 record Steering(
     Map<Match, Map<ConnectPoint, FlowEntry>> rules,
     Topology topology,
-    Set<ConnectPoint> protectedPorts) {
+    Supplier<Set<ConnectPoint>> protectedPorts) {
 
   /** The path of a flow, and why it has got that path. */
   record Route(Path path, String reason) {
@@ -50,22 +51,17 @@ record Steering(
     }
   }
 
-  static Steering read(AppContext context) {
-    NetworkView view = context.network();
+  static Steering read(NetworkView view, String owner) {
     Topology topology = view.topology();
     Map<Match, Map<ConnectPoint, FlowEntry>> rules = new HashMap<>();
     for (DatapathId dpid : topology.switches().keySet()) {
-      for (FlowEntry entry : context.ownFlows(dpid)) {
+      for (FlowEntry entry : view.rules(dpid).ownedBy(owner)) {
         rules
             .computeIfAbsent(LargeFlow.headersOf(entry.rule()), _ -> new HashMap<>())
             .put(LargeFlow.entranceOf(entry.rule()), entry);
       }
     }
-    return new Steering(rules, topology, ProtectedPorts.all(view));
-  }
-
-  boolean isEmpty() {
-    return rules.isEmpty();
+    return new Steering(rules, topology, Suppliers.memoize(() -> ProtectedPorts.all(view)));
   }
 
   /** Follows the rules of a flow. The result is empty if they do not lead to an edge port. */
@@ -114,9 +110,7 @@ record Steering(
     return unused;
   }
 
-  /**
-   * The rules use the detours of the app "forwarding", and keep their output port in the cookie.
-   */
+  /** The rules use the detours of the app "forwarding". */
   private List<FlowRule> rulesFor(Match headers, Route route) {
     List<ConnectPoint> entrances = route.entrances().toList();
     List<FlowRule> hops = new ArrayList<>();
@@ -126,10 +120,9 @@ record Steering(
       hops.add(
           LargeFlow.ruleAt(entrances.get(i), headers)
               .actions(
-                  protectedPorts.contains(exit)
+                  protectedPorts.get().contains(exit)
                       ? ProtectedPorts.output(exit.port())
                       : new Action.Output(exit.port()))
-              .cookie(Integer.toUnsignedLong(exit.port()))
               .purpose(i == 0 ? route.reason : "path of a large flow")
               .build());
     }
@@ -148,7 +141,11 @@ record Steering(
   }
 
   private static ConnectPoint exitOf(FlowRule rule) {
-    return new ConnectPoint(rule.dpid(), (int) rule.cookie());
+    return new ConnectPoint(
+        rule.dpid(),
+        rule.actions().getFirst() instanceof Action.ToGroup group
+            ? ProtectedPorts.portOf(group.group()).orElseThrow()
+            : ((Action.Output) rule.actions().getFirst()).port());
   }
 
   /** A failed link counts too, because its detour may carry the flow. */

@@ -18,9 +18,11 @@ import io.vantage.network.NetworkCommand.ReportFlows;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.InternalApp;
 import io.vantage.northbound.InternalContext;
+import io.vantage.northbound.RuleReconciler;
 import io.vantage.path.Constraints;
 import io.vantage.path.TestConstraints;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,14 +47,16 @@ class InstallationTest {
           });
 
   private Installation installation;
+  private RuleReconciler reconciler;
 
   @BeforeEach
   void buildRing() {
     fabric.confirm(false);
     fabric.ring(4);
-    IntentRules rules = new IntentRules(context.get());
-    assertThat(rules.takeOver()).isEmpty();
-    installation = new Installation(context.get(), rules, DesiredRules.NOTHING);
+    IntentRules rules = new IntentRules();
+    reconciler = RuleReconciler.onLeader(context.get());
+    reconciler.setPlanner((_, outdated) -> rules.asSteps(Set.of(), outdated));
+    installation = new Installation(context.get().paths(), rules, DesiredRules.NOTHING);
   }
 
   @AfterEach
@@ -70,7 +74,9 @@ class InstallationTest {
   }
 
   private Progress advance() {
-    Progress progress = installation.advance();
+    Progress progress =
+        installation.advance(context.get().rules(), context.get().nanoTime()).value();
+    reconciler.replan();
     fabric.rest();
     return progress;
   }

@@ -10,7 +10,10 @@ import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LoadSheddingTest {
@@ -20,6 +23,12 @@ class LoadSheddingTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final LoadShedding shedding = new LoadShedding(nanos::get, () -> Instant.EPOCH);
+
+  private int pairs;
+
+  private static HostPair pair(int number) {
+    return new HostPair(MAC, new MacAddress(number), 0);
+  }
 
   private static EthernetFrame reply(int from, int to) {
     return EthernetFrame.parse(
@@ -55,10 +64,25 @@ class LoadSheddingTest {
     assertThat(admittedWithinASecond(1)).isEqualTo(1);
   }
 
+  @Test
+  void shouldAdmitEveryPairThatKeepsSending() {
+    shedding.drops(SWITCH, reply(1, 2), true, DELAY);
+    ConnectPoint port = new ConnectPoint(SWITCH, 1);
+
+    List<Long> admittedByRound =
+        Stream.generate(() ->
+                IntStream.range(0, 500).filter(i -> shedding.admitsRules(pair(i), port)).count())
+            .limit(4)
+            .toList();
+
+    assertThat(admittedByRound).containsExactly(1L, 0L, 0L, 500L);
+  }
+
   private int admittedWithinASecond(int ports) {
     int admitted = 0;
     for (int millis = 0; millis < 1000; millis++) {
-      admitted += shedding.admitsRules(new ConnectPoint(SWITCH, 1 + millis % ports)) ? 1 : 0;
+      admitted +=
+          shedding.admitsRules(pair(++pairs), new ConnectPoint(SWITCH, 1 + millis % ports)) ? 1 : 0;
       nanos.addAndGet(1_000_000);
     }
     return admitted;

@@ -2,7 +2,6 @@ package io.vantage.network.store;
 
 import static io.vantage.network.CommandRejectedException.rejectUnless;
 
-import com.google.common.collect.Iterables;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FailureCause;
@@ -22,19 +21,16 @@ import io.vantage.network.RuleIndex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.pcollections.TreePMap;
 
 /**
  * Stores the desired flow rules, groups or meters of the switches in one partition. Every change of
  * a desired value gets a new revision from the partition's counter. A {@link Report} from the
  * switch's master changes an entry's state only if the entry still has the reported revision.
- *
- * <p>Only the apply thread writes. It publishes a switch's next table when it has applied the whole
- * command, so no reader sees half of one.
  *
  * @param <K> the key of an entry on its switch
  * @param <V> the desired value
@@ -44,7 +40,7 @@ import java.util.stream.Stream;
 final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E, T>> {
   final Kind<K, V, E, T> kind;
   private final PartitionState partition;
-  private final Map<DatapathId, T> tables = new ConcurrentHashMap<>();
+  private TreePMap<DatapathId, T> tables = TreePMap.empty();
 
   DesiredStore(Kind<K, V, E, T> kind, PartitionState partition) {
     this.kind = kind;
@@ -88,6 +84,10 @@ final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E
             MeterEntry::meter,
             NumberedTable.empty(),
             NetworkEvent.MeterChanged::new);
+
+    T of(DatapathId dpid, Map<DatapathId, T> tables) {
+      return Objects.requireNonNullElse(tables.get(dpid), empty);
+    }
   }
 
   /** Creates an entry. */
@@ -97,15 +97,15 @@ final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E
   }
 
   T of(DatapathId dpid) {
-    return tables.getOrDefault(dpid, kind.empty);
+    return kind.of(dpid, tables);
+  }
+
+  TreePMap<DatapathId, T> tables() {
+    return tables;
   }
 
   /** Returns the entries of a switch in the order in which they are stored. */
-  List<E> inOrder(DatapathId dpid) {
-    return inOrder(of(dpid));
-  }
-
-  private List<E> inOrder(T table) {
+  static <E extends DesiredEntry> List<E> inOrder(EntryTable<?, E, ?> table) {
     Stream<E> all = table.all().stream();
     return (table instanceof RuleIndex
             ? all.sorted(Comparator.comparingLong(DesiredEntry::revision))
@@ -115,15 +115,10 @@ final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E
 
   /** Returns the values of {@link #inOrder}, except those that are being removed. */
   List<V> values(DatapathId dpid) {
-    return inOrder(dpid).stream()
+    return inOrder(of(dpid)).stream()
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
         .map(kind.value())
         .toList();
-  }
-
-  /** Returns all present entries, by switch. The thread that iterates does the work. */
-  Iterable<E> capture() {
-    return Iterables.concat(Iterables.transform(new TreeMap<>(tables).values(), this::inOrder));
   }
 
   /** Returns the revision of an entry, or 0 if there is none. */
@@ -132,7 +127,7 @@ final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E
   }
 
   void add(DatapathId dpid, List<V> values) {
-    boolean known = partition.topology.knows(dpid);
+    boolean known = partition.topology.stored().knows(dpid);
     rejectUnless(known, "%s for unknown switch %s", kind.name(), dpid);
     for (V value : values) {
       DatapathId other = kind.dpid().apply(value);
@@ -155,12 +150,11 @@ final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E
                 kind.entry.entry(value, old.state(), old.cause(), old.reason(), old.revision()));
       }
     }
-    publish(dpid, table);
+    replace(dpid, table);
   }
 
   private E nextRevision(V value, FlowState state) {
-    return kind.entry.entry(
-        value, state, FailureCause.NONE, "", partition.revisions.incrementAndGet());
+    return kind.entry.entry(value, state, FailureCause.NONE, "", ++partition.revision);
   }
 
   /** A new line of a policy renumbers all later lines, which must not rewrite their rules. */
@@ -189,7 +183,7 @@ final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E
         table = put(table, key, nextRevision(kind.value.apply(old), FlowState.PENDING_REMOVE));
       }
     }
-    publish(dpid, table);
+    replace(dpid, table);
   }
 
   void report(DatapathId dpid, List<Report<K>> reports) {
@@ -200,7 +194,7 @@ final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E
         table = report(table, old, report);
       }
     }
-    publish(dpid, table);
+    replace(dpid, table);
   }
 
   private T report(T table, E old, Report<K> report) {
@@ -227,22 +221,22 @@ final class DesiredStore<K, V, E extends DesiredEntry, T extends EntryTable<K, E
     return table.with(key, entry);
   }
 
-  private void publish(DatapathId dpid, T table) {
+  private void replace(DatapathId dpid, T table) {
     if (table != of(dpid)) {
-      tables.put(dpid, table);
+      tables = tables.plus(dpid, table);
     }
   }
 
   /** Removes a switch's entries without events, because the switch's removal has its own event. */
   void forget(DatapathId dpid) {
-    tables.remove(dpid);
+    tables = tables.minus(dpid);
   }
 
   /** Restores an entry of a snapshot or of a copied switch, without an event. */
   void restore(E entry) {
     V value = kind.value.apply(entry);
     DatapathId dpid = kind.dpid.apply(value);
-    publish(dpid, of(dpid).with(kind.key.apply(value), entry));
-    partition.revisions.accumulateAndGet(entry.revision(), Math::max);
+    replace(dpid, of(dpid).with(kind.key.apply(value), entry));
+    partition.revision = Math.max(partition.revision, entry.revision());
   }
 }

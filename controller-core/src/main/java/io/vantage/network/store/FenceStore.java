@@ -5,21 +5,16 @@ import io.vantage.network.OutdatedDecisionException;
 import java.util.List;
 import org.pcollections.TreePMap;
 
-/**
- * Stores the highest epoch that one partition has seen of each subject. Only the apply thread
- * writes, and any thread may read.
- */
+/** Stores the highest epoch that one partition has seen of each subject. */
 final class FenceStore {
-  private volatile TreePMap<String, Long> epochs = TreePMap.empty();
+  private TreePMap<String, Long> epochs = TreePMap.empty();
 
-  long epochOf(String subject) {
+  private long epochOf(String subject) {
     return epochs.getOrDefault(subject, 0L);
   }
 
-  List<Fence> all() {
-    return epochs.entrySet().stream()
-        .map(each -> new Fence(each.getKey(), each.getValue()))
-        .toList();
+  TreePMap<String, Long> epochs() {
+    return epochs;
   }
 
   /**

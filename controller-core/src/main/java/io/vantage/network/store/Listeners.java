@@ -1,6 +1,6 @@
 package io.vantage.network.store;
 
-import io.vantage.cluster.PartitionId;
+import io.vantage.network.AppliedBatch;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
@@ -24,18 +24,19 @@ final class Listeners {
     return () -> all.remove(listener);
   }
 
-  void publish(PartitionId partition, long index, List<NetworkEvent> events) {
+  void publish(AppliedBatch batch) {
+    List<NetworkEvent> events = batch.events();
     for (NetworkListener listener : all) {
       ListIterator<NetworkEvent> rest = events.listIterator();
       while (rest.hasNext()) {
         try {
-          listener.onEvents(partition, index, rest);
+          listener.onEvents(batch, rest);
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
           log.error(
               "{}: listener failed on {} at index {}",
-              partition,
+              batch.partition(),
               events.get(rest.previousIndex()),
-              index,
+              batch.index(),
               e);
         }
       }

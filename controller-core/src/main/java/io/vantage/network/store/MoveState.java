@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand.StageSwitch;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The state of a switch in one partition, with respect to switch moves (moves of a switch to
@@ -27,6 +28,17 @@ import java.util.List;
 sealed interface MoveState {
   /** The move ID of a switch that has never been moved. Real move IDs start at 1. */
   long NEVER_MOVED = 0;
+
+  /** Returns the state of a switch, given those of all switches that have ever been moved. */
+  static MoveState of(DatapathId dpid, Map<DatapathId, MoveState> moved) {
+    MoveState known = moved.get(dpid);
+    return known == null ? new Owned(dpid, NEVER_MOVED) : known;
+  }
+
+  /** Returns whether the partition owns the switch, and got it by the move with this ID. */
+  default boolean acceptsCommandsAfter(long move) {
+    return this instanceof Owned && moveId() == move;
+  }
 
   DatapathId dpid();
 

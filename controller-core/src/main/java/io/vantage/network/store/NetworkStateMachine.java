@@ -17,33 +17,30 @@ import java.util.List;
  * NetworkTypes#CODEC}, and returns an encoded {@link CommandResult}. An empty result stands for
  * {@link CommandResult.Done}.
  *
- * <p>The methods of {@link StateMachine} run on the partition's apply thread. {@link LocalView}
- * reads from any thread.
+ * <p>After each batch, it publishes an immutable image of its state, which {@link LocalView} reads.
  */
 public final class NetworkStateMachine implements StateMachine {
   private static final byte[] DONE = new byte[0];
 
-  final PartitionId partition;
-  private final Listeners listeners;
+  private final PartitionId partition;
+  private final ImagePublisher publisher;
 
-  /** Tells readers which partition's copy of a switch to use while the switch moves. */
-  private final SwitchCopies copies;
+  /** The events of the batch that is being applied. */
+  private final List<NetworkEvent> events = new ArrayList<>();
 
-  /** Events of the command being applied, published once all of its changes are in place. */
-  private final List<NetworkEvent> pendingEvents = new ArrayList<>();
-
-  private volatile PartitionState state;
+  private PartitionState state;
   private volatile FeatureLevel level = FeatureLevel.FIRST;
 
-  NetworkStateMachine(PartitionId partition, Listeners listeners, SwitchCopies copies) {
+  NetworkStateMachine(PartitionId partition, ImagePublisher publisher) {
     this.partition = partition;
-    this.listeners = listeners;
-    this.copies = copies;
-    this.state = new PartitionState(partition, copies, pendingEvents::add);
+    this.publisher = publisher;
+    this.state = new PartitionState(partition, events::add);
+    publisher.open(partition);
   }
 
-  PartitionState state() {
-    return state;
+  /** Returns the state after the last batch. Thread-safe. */
+  PartitionImage image() {
+    return publisher.latest().partitions.get(partition);
   }
 
   static CommandResult decodeResult(byte[] result) {
@@ -75,32 +72,25 @@ public final class NetworkStateMachine implements StateMachine {
   public byte[] apply(long index, long term, long timeMillis, byte[] update) {
     CommandResult result;
     try {
-      result = apply(decode(update), term);
+      result = state.apply(decode(update), term);
     } catch (IncompatibleUpdateException e) {
       // No release can read the command at this level, so every replica skips it.
       throw new IllegalArgumentException(e.getMessage(), e);
-    } finally {
-      listeners.publish(partition, index, List.copyOf(pendingEvents));
-      pendingEvents.clear();
     }
     return result instanceof CommandResult.Done ? DONE : NetworkTypes.CODEC.encode(result);
   }
 
-  private synchronized CommandResult apply(NetworkCommand command, long term) {
-    return state.apply(command, term);
-  }
-
-  /**
-   * Returns an atomic copy of the desired state. It may be called on any thread, and delays the
-   * next command.
-   */
-  synchronized PartitionCopy copy() {
-    return PartitionCopy.of(state);
+  @Override
+  public void endBatch(long index) {
+    List<NetworkEvent> all = List.copyOf(events);
+    events.clear();
+    publisher.publish(state.image(), index, all);
   }
 
   @Override
   public Image capture() {
-    return Snapshots.capture(state);
+    PartitionImage image = state.image();
+    return out -> Snapshots.write(image, out);
   }
 
   /**
@@ -111,21 +101,10 @@ public final class NetworkStateMachine implements StateMachine {
    */
   @Override
   public void restore(long index, InputStream in) throws IOException {
-    PartitionState restored = new PartitionState(partition, copies, pendingEvents::add);
+    PartitionState restored = new PartitionState(partition, events::add);
     Snapshots.read(restored, in);
-    PartitionState old = state;
-    restored.moves.bySwitch.forEach((dpid, moveState) -> {
-      if (moveState instanceof MoveState.Gone && old.topology.hasStateOf(dpid)) {
-        copies.keepReleasedCopy(dpid, partition, old);
-      }
-    });
     state = restored;
-    restored
-        .moves
-        .bySwitch
-        .values()
-        .forEach(restoredMove -> copies.onMoveStateChanged(partition, restoredMove));
-    copies.changedAll();
-    listeners.publish(partition, index, List.of(new NetworkEvent.PartitionRestored(partition)));
+    events.clear();
+    publisher.publishRestored(state.image(), index);
   }
 }

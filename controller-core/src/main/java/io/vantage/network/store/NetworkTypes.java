@@ -2,6 +2,7 @@ package io.vantage.network.store;
 
 import com.google.common.collect.ImmutableList;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.RecordCodec.Type;
 import io.vantage.model.rule.Action;
@@ -30,7 +31,7 @@ public final class NetworkTypes {
   private NetworkTypes() {}
 
   private static List<Type> types() {
-    PartitionState empty = PartitionState.detached();
+    PartitionState empty = new PartitionState(PartitionId.SYSTEM, _ -> {});
     return ImmutableList.<Type>builder()
         .addAll(empty.types)
         .addAll(new Snapshots.Loader(empty).types)

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * An atomic copy of one partition's part of the {@link DesiredState}.
+ * One partition's part of the {@link DesiredState}.
  *
  * @param moveStates the move state of each switch that is in the partition, or has ever been moved
  *     in or out
@@ -41,27 +41,29 @@ record PartitionCopy(
       Collection<GroupEntry> groups,
       Collection<FlowEntry> flows) {}
 
-  /** Copies a partition's state, by reference only. No command may be applied meanwhile. */
-  static PartitionCopy of(PartitionState state) {
-    Map<DatapathId, MoveState> moveStates = new HashMap<>(state.moves.bySwitch);
+  static PartitionCopy of(PartitionImage image) {
+    Map<DatapathId, MoveState> moveStates = new HashMap<>(image.moves());
     Map<DatapathId, Contents> switches = new HashMap<>();
-    state.topology.switches.forEach((id, switchState) -> {
-      moveStates.put(id, state.moves.of(id));
-      switches.put(
-          id,
-          new Contents(
-              new KnownSwitch(switchState.sw().withConnected(false), state.partition),
-              state.meters.of(id).all(),
-              state.groups.of(id).all(),
-              state.flows.of(id).all()));
-    });
+    image
+        .topology()
+        .switches()
+        .forEach((id, switchState) -> {
+          moveStates.put(id, image.moveStateOf(id));
+          switches.put(
+              id,
+              new Contents(
+                  new KnownSwitch(switchState.sw().withConnected(false), image.partition()),
+                  image.metersOf(id).all(),
+                  image.groupsOf(id).all(),
+                  image.flowsOf(id).all()));
+        });
     return new PartitionCopy(
-        moveStates, switches, state.states.all(), state.system.configuration());
+        moveStates, switches, image.states().entries().values(), image.system().configuration());
   }
 
   /**
-   * Joins the copies of all partitions, so that each switch appears once. The copies were made at
-   * different times, so a moved switch may be in several of them, or in none.
+   * Joins the copies of all partitions, so that each switch appears once. Partitions are applied
+   * independently, so a moved switch may be in several of them, or in none.
    *
    * @return empty if the latest state of a switch may be in none of the copies
    */

@@ -1,7 +1,5 @@
 package io.vantage.network.store;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.codec.RecordCodec.Type;
 import io.vantage.model.DatapathId;
@@ -15,24 +13,18 @@ import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Fence;
-import io.vantage.network.KnownLinks;
 import io.vantage.network.NetworkCommand;
-import io.vantage.network.NetworkCommand.ActivateSwitch;
 import io.vantage.network.NetworkCommand.DrainReplica;
-import io.vantage.network.NetworkCommand.ForMove;
 import io.vantage.network.NetworkCommand.ForPartition;
 import io.vantage.network.NetworkCommand.ForSwitch;
 import io.vantage.network.NetworkCommand.ForSystem;
 import io.vantage.network.NetworkCommand.ForgetFormerLeader;
-import io.vantage.network.NetworkCommand.FreezeSwitch;
 import io.vantage.network.NetworkCommand.IfRevision;
 import io.vantage.network.NetworkCommand.InitializeConfiguration;
 import io.vantage.network.NetworkCommand.RaiseGeneration;
-import io.vantage.network.NetworkCommand.ReleaseSwitch;
 import io.vantage.network.NetworkCommand.RemoveConfiguration;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.SetConfiguration;
-import io.vantage.network.NetworkCommand.StageSwitch;
 import io.vantage.network.NetworkCommand.UndrainReplica;
 import io.vantage.network.NetworkCommand.UnfreezeSwitch;
 import io.vantage.network.NetworkCommand.UnstageSwitch;
@@ -42,11 +34,8 @@ import io.vantage.network.RuleIndex;
 import io.vantage.network.RuleOwnership;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.TableMigration;
-import io.vantage.network.store.MoveState.Frozen;
 import io.vantage.network.store.MoveState.Gone;
 import io.vantage.network.store.MoveState.Owned;
-import io.vantage.network.store.MoveState.Staged;
-import io.vantage.network.topology.SwitchState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,13 +43,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Holds the whole state of one partition, and applies commands to it. */
+/**
+ * Applies commands to the state of one partition. Only the apply thread uses it, and all others
+ * read its {@link #image}.
+ */
 final class PartitionState {
   final PartitionId partition;
 
@@ -68,10 +58,10 @@ final class PartitionState {
    * The newest revision of a flow rule, group or meter. It grows with every change of a desired
    * value.
    */
-  final AtomicLong revisions = new AtomicLong();
+  long revision;
 
   final SystemStore system;
-  final MoveStore moves = new MoveStore();
+  final MoveStore moves = new MoveStore(this);
   final FenceStore fences = new FenceStore();
   final TopologyStore topology;
   final StateStore states;
@@ -83,25 +73,17 @@ final class PartitionState {
   /** Every command with its type ID. */
   final List<Type> types = new ArrayList<>();
 
-  /** Tells readers which partition's copy of a switch to use while the switch moves. */
-  private final SwitchCopies copies;
-
   private final Map<Class<?>, Consumer<NetworkCommand>> handlers = new HashMap<>();
 
   /** The term in which the leader appended the command that is being applied. */
-  private long term;
+  long term;
 
-  PartitionState(PartitionId partition, SwitchCopies copies, Consumer<NetworkEvent> events) {
+  PartitionState(PartitionId partition, Consumer<NetworkEvent> events) {
     this.partition = partition;
-    this.copies = copies;
     this.events = events;
     system = new SystemStore(events);
-    topology = new TopologyStore(copies, events);
-    states =
-        new StateStore(event -> {
-          KnownLinks.changedBy(event).ifPresent(copies::changed);
-          events.accept(event);
-        });
+    topology = new TopologyStore(events);
+    states = new StateStore(events);
     flows = new DesiredStore<>(DesiredStore.Kind.FLOWS, this);
     groups = new DesiredStore<>(DesiredStore.Kind.GROUPS, this);
     meters = new DesiredStore<>(DesiredStore.Kind.METERS, this);
@@ -111,9 +93,19 @@ final class PartitionState {
     registerAppStateCommands();
   }
 
-  /** Returns an empty state that is not part of a {@link LocalView} and publishes no events. */
-  static PartitionState detached() {
-    return new PartitionState(PartitionId.SYSTEM, new SwitchCopies(), event -> {});
+  /** Returns the present state, without copying it. */
+  PartitionImage image() {
+    return new PartitionImage(
+        partition,
+        revision,
+        system.tables(),
+        moves.bySwitch(),
+        topology.stored(),
+        flows.tables(),
+        groups.tables(),
+        meters.tables(),
+        states.table(),
+        fences.epochs());
   }
 
   private void registerSwitchCommands() {
@@ -249,7 +241,7 @@ final class PartitionState {
     long moveId =
         command instanceof NetworkCommand.AfterMove moved ? moved.moveId() : MoveState.NEVER_MOVED;
     if (command instanceof ForSwitch addressed
-        && !moves.acceptsCommandsFor(addressed.dpid(), moveId)) {
+        && !moves.of(addressed.dpid()).acceptsCommandsAfter(moveId)) {
       return new CommandResult.Moving();
     }
     try {
@@ -314,171 +306,9 @@ final class PartitionState {
     forgetDesired(dpid);
   }
 
-  private void forgetDesired(DatapathId dpid) {
+  void forgetDesired(DatapathId dpid) {
     flows.forget(dpid);
     groups.forget(dpid);
     meters.forget(dpid);
-  }
-
-  /**
-   * Returns all records of a switch, in the form that {@link #adopt} takes. The offset of the
-   * switch's OpenFlow generation IDs is not included. This method is not atomic, so call it on the
-   * apply thread or while the switch is frozen.
-   */
-  List<Object> items(DatapathId id) {
-    SwitchState sw = topology.switches.get(id);
-    return ImmutableList.copyOf(
-        Iterables.concat(
-            sw == null ? List.of() : sw.items(),
-            topology.hostsAt(id),
-            flows.inOrder(id),
-            groups.inOrder(id),
-            meters.inOrder(id)));
-  }
-
-  /**
-   * Adds a switch whose state was copied to this partition. There are no events, because the switch
-   * itself has not changed. Readers see the copy after {@link SwitchCopies#onMoveStateChanged} is
-   * called.
-   */
-  void adopt(Stream<Object> items) {
-    Snapshots.Loader loader = new Snapshots.Loader(this);
-    items.forEach(loader::add);
-    loader.finish();
-  }
-
-  /** Returns a state that contains only this switch. */
-  PartitionState copyOf(DatapathId dpid) {
-    PartitionState copy = detached();
-    copy.adopt(items(dpid).stream());
-    copy.topology.restore(
-        new Snapshots.Generation(dpid, topology.generationOffsets.getOrDefault(dpid, 0L)));
-    return copy;
-  }
-
-  /**
-   * Stores the {@link MoveState} of each switch that has ever been moved into or out of this
-   * partition. Only the apply thread writes, and any thread may read.
-   */
-  final class MoveStore {
-    final Map<DatapathId, MoveState> bySwitch = new ConcurrentHashMap<>();
-
-    MoveState of(DatapathId dpid) {
-      MoveState known = bySwitch.get(dpid);
-      return known == null ? new Owned(dpid, MoveState.NEVER_MOVED) : known;
-    }
-
-    /** Returns whether this partition owns the switch, and got it by the move with this ID. */
-    boolean acceptsCommandsFor(DatapathId dpid, long moveId) {
-      return of(dpid) instanceof Owned held && held.moveId() == moveId;
-    }
-
-    private void put(MoveState next) {
-      restore(next);
-      copies.onMoveStateChanged(partition, next);
-      if (next instanceof Owned) {
-        events.accept(new NetworkEvent.SwitchAssigned(next.dpid(), partition));
-      }
-    }
-
-    /** Restores a move state from a snapshot, without making it visible yet. */
-    void restore(MoveState known) {
-      bySwitch.put(known.dpid(), known);
-    }
-
-    /** Restores a part of a copied switch. */
-    void restore(StageSwitch part) {
-      restore(of(part.dpid()) instanceof Staged staged ? staged.plus(part) : first(part));
-    }
-
-    private static Staged first(StageSwitch part) {
-      return new Staged(part.dpid(), part.moveId(), List.of(part));
-    }
-
-    void freeze(FreezeSwitch freeze) {
-      MoveState current = of(freeze.dpid());
-      if (current instanceof Owned && current.moveId() < freeze.moveId()) {
-        long generation = topology.generation(freeze.dpid(), term);
-        put(new Frozen(freeze.dpid(), freeze.moveId(), generation));
-      } else {
-        boolean isRepeated = current instanceof Frozen && current.moveId() == freeze.moveId();
-        check(freeze, isRepeated, "the switch's latest move here is " + current.moveId());
-      }
-    }
-
-    void stage(StageSwitch stage) {
-      MoveState current = of(stage.dpid());
-      if (current instanceof Staged staged && staged.moveId() == stage.moveId()) {
-        int expected = staged.parts().size();
-        check(
-            stage,
-            stage.attempt() >= staged.attempt(),
-            "the switch's latest move here is " + current.moveId());
-        if (stage.attempt() == staged.attempt() && stage.part() <= expected) {
-          if (stage.part() == expected) {
-            put(staged.plus(stage));
-          }
-          return;
-        }
-      } else {
-        check(
-            stage,
-            stage.moveId() > current.moveId(),
-            "the switch's latest move here is " + current.moveId());
-      }
-      check(stage, stage.part() == 0, "the first part of its copied state is missing");
-      put(first(stage));
-    }
-
-    void activate(ActivateSwitch activate) {
-      DatapathId dpid = activate.dpid();
-      MoveState current = of(dpid);
-      if (current instanceof Staged staged
-          && staged.moveId() == activate.moveId()
-          && staged.hasAllParts()) {
-        adopt(staged.parts().stream().flatMap(part -> part.image().items()));
-        topology.raiseGeneration(dpid, activate.generation(), term);
-        put(new Owned(dpid, activate.moveId()));
-      } else {
-        boolean isRepeated = current instanceof Owned && current.moveId() == activate.moveId();
-        check(
-            activate,
-            isRepeated || current.moveId() > activate.moveId(),
-            "some parts of its copied state have not arrived");
-      }
-    }
-
-    void release(ReleaseSwitch release) {
-      MoveState current = of(release.dpid());
-      if (current instanceof Frozen && current.moveId() == release.moveId()) {
-        copies.keepReleasedCopy(release.dpid(), partition, PartitionState.this);
-        put(new Gone(release.dpid(), release.moveId()));
-        // No events are published, because the switch lives on in another partition.
-        forgetDesired(release.dpid());
-        topology.drop(release.dpid());
-      } else {
-        check(release, current.moveId() >= release.moveId(), "it was never frozen");
-      }
-    }
-
-    /**
-     * Aborts a switch move in this partition, by undoing the freeze or the staging (see {@link
-     * MoveState}). A command to freeze or stage that arrives afterwards is rejected as too late.
-     */
-    void cancel(MoveState next) {
-      MoveState current = of(next.dpid());
-      boolean inProgress = current instanceof Frozen || current instanceof Staged;
-      if (current.moveId() < next.moveId() || current.moveId() == next.moveId() && inProgress) {
-        put(next);
-      }
-    }
-
-    private static void check(ForMove step, boolean isInTime, String reason) {
-      if (!isInTime) {
-        throw new CommandRejectedException(
-            "%s of move %d comes at the wrong time for switch %s: %s"
-                .formatted(step.getClass().getSimpleName(), step.moveId(), step.dpid(), reason));
-      }
-    }
   }
 }

@@ -77,8 +77,6 @@ public final class ReplicatedNetwork implements Network {
       if (queue != null) {
         queue.resendWaiting();
       }
-    } else if (event instanceof NetworkEvent.PartitionRestored) {
-      queues.values().forEach(SwitchCommandQueue::resendWaiting);
     }
   }
 
@@ -290,16 +288,17 @@ public final class ReplicatedNetwork implements Network {
      * move.
      */
     private Optional<Address> address() {
-      Optional<SwitchCopies.Holder> holder = view.copies.holder(dpid);
+      NetworkImage image = view.latest();
+      Optional<ShownCopies.Holder> holder = image.copies.holder(dpid);
       if (holder.isPresent()) {
         return holder
-            .filter(SwitchCopies.Holder::acceptsCommands)
+            .filter(ShownCopies.Holder::acceptsCommands)
             .map(held -> new Address(held.partition(), held.moveId()));
       }
       PartitionId owner =
-          view.partitionOf(dpid).orElseThrow(() -> new UnknownSwitchException(dpid));
+          image.partitionOf(dpid).orElseThrow(() -> new UnknownSwitchException(dpid));
       boolean accepts =
-          view.stateMachine(owner).state().moves.acceptsCommandsFor(dpid, MoveState.NEVER_MOVED);
+          image.partitions.get(owner).moveStateOf(dpid).acceptsCommandsAfter(MoveState.NEVER_MOVED);
       return accepts ? Optional.of(new Address(owner, MoveState.NEVER_MOVED)) : Optional.empty();
     }
 

@@ -9,7 +9,6 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.TreeBasedTable;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.codec.IncompatibleUpdateException;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.RecordCodec.Type;
@@ -40,6 +39,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -100,13 +100,8 @@ final class Snapshots {
    */
   record End(long items) {}
 
-  /**
-   * Captures the state by copying references to its immutable records. They are sorted later, when
-   * they are written.
-   */
-  static StateMachine.Image capture(PartitionState state) {
-    Iterable<Object> items = items(state);
-    return out -> write(items, out);
+  static void write(PartitionImage image, OutputStream stream) throws IOException {
+    write(items(image), stream);
   }
 
   private static void write(Iterable<Object> all, OutputStream stream) throws IOException {
@@ -126,35 +121,32 @@ final class Snapshots {
     out.write(bytes);
   }
 
-  /** Returns all records of a snapshot, in order. Later changes of the state do not affect them. */
-  private static Iterable<Object> items(PartitionState state) {
-    long newestMove = state.system.newestMove();
-    DrainState drainState = state.system.drainState();
-    long newestVersion = state.states.newestVersion();
+  /** Returns all records of a snapshot, in order. */
+  private static Iterable<Object> items(PartitionImage image) {
+    SystemStore.Tables system = image.system();
+    long newestVersion = image.states().newestVersion();
     return concat(
         List.of(
-            List.of(new Header(state.partition, state.revisions.get())),
-            items(state.system.assignments(), Assignment::new),
-            items(state.system.configuration(), Configuration::new),
-            drainState.equals(DrainState.NONE) ? List.of() : List.of(drainState),
-            items(state.topology.generationOffsets, Generation::new),
-            newestMove > 0 ? List.of(new Moves(newestMove)) : List.of(),
-            items(state.system.moves(), (dpid, move) -> move),
-            concat(items(state.moves.bySwitch, (dpid, moveState) -> items(moveState))),
-            concat(items(state.topology.switches, (id, sw) -> sw.items())),
-            List.copyOf(state.topology.hosts()),
-            state.flows.capture(),
-            state.groups.capture(),
-            state.meters.capture(),
+            List.of(new Header(image.partition(), image.revision())),
+            items(system.assignments(), Assignment::new),
+            items(system.configuration(), Configuration::new),
+            system.drainState().equals(DrainState.NONE) ? List.of() : List.of(system.drainState()),
+            items(image.topology().generationOffsets(), Generation::new),
+            system.newestMove() > 0 ? List.of(new Moves(system.newestMove())) : List.of(),
+            system.moves().values(),
+            concat(items(image.moves(), (_, moveState) -> items(moveState))),
+            concat(items(image.topology().switches(), (_, sw) -> sw.items())),
+            image.topology().hosts(),
+            concat(items(image.flows(), (_, table) -> DesiredStore.inOrder(table))),
+            concat(items(image.groups(), (_, table) -> table.all())),
+            concat(items(image.meters(), (_, table) -> table.all())),
             newestVersion > 0 ? List.of(new States(newestVersion)) : List.of(),
-            state.states.all(),
-            state.fences.all()));
+            image.states().entries().values(),
+            items(image.epochs(), Fence::new)));
   }
 
-  private static <K extends Comparable<K>, V, T> Iterable<T> items(
-      Map<K, V> map, BiFunction<K, V, T> item) {
-    return transform(
-        new TreeMap<>(map).entrySet(), entry -> item.apply(entry.getKey(), entry.getValue()));
+  private static <K, V, T> Iterable<T> items(SortedMap<K, V> map, BiFunction<K, V, T> item) {
+    return transform(map.entrySet(), entry -> item.apply(entry.getKey(), entry.getValue()));
   }
 
   private static Iterable<?> items(MoveState moveState) {
@@ -179,7 +171,7 @@ final class Snapshots {
         throw new IncompatibleUpdateException(
             "a snapshot of partition " + header.partition() + " was given to " + empty.partition);
       }
-      empty.revisions.set(header.revision());
+      empty.revision = header.revision();
       for (items = 1; true; items++) {
         Object item = read(in, Object.class);
         if (item instanceof End end) {

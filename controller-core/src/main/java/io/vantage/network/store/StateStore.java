@@ -9,17 +9,13 @@ import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
-/**
- * Stores the state of apps in one partition. Only the apply thread writes, and any thread may read.
- * The returned collections are immutable, and cost no copy.
- */
+/** Applies commands to the state of apps in one partition. */
 final class StateStore {
   /**
    * The maximum number of entries of one app. Like the other limits, it keeps a faulty app from
@@ -29,13 +25,10 @@ final class StateStore {
 
   static final long MAX_CHARACTERS_PER_APP = 16L << 20;
 
-  private static final String LAST_KEY =
-      Character.toString(Character.MAX_VALUE).repeat(StateKey.MAX_LENGTH);
-
   private final Consumer<NetworkEvent> events;
-  private volatile TreePMap<StateKey, StateEntry> entries = TreePMap.empty();
+  private TreePMap<StateKey, StateEntry> entries = TreePMap.empty();
 
-  /** The size of each app's state. Only the apply thread uses it. */
+  /** The size of each app's state. */
   private final Map<String, Size> sizes = new HashMap<>();
 
   private long newestVersion;
@@ -59,24 +52,12 @@ final class StateStore {
     this.events = events;
   }
 
-  /** Returns all entries, in order. */
-  Collection<StateEntry> all() {
-    return entries.values();
+  StateTable table() {
+    return new StateTable(entries, newestVersion);
   }
 
-  Optional<StateEntry> get(StateKey key) {
+  private Optional<StateEntry> get(StateKey key) {
     return Optional.ofNullable(entries.get(key));
-  }
-
-  /** Returns the entries of one collection of an app. */
-  Collection<StateEntry> of(String app, String collection) {
-    StateKey first = new StateKey(app, collection, "");
-    return entries.subMap(first, true, new StateKey(app, collection, LAST_KEY), true).values();
-  }
-
-  /** Returns the newest version assigned. */
-  long newestVersion() {
-    return newestVersion;
   }
 
   void put(StateKey key, String value, long expected) {

@@ -112,8 +112,7 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
   }
 
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
-    if (event instanceof NetworkEvent.MoveChanged
-        || event instanceof NetworkEvent.PartitionRestored) {
+    if (event instanceof NetworkEvent.MoveChanged) {
       resumeMoves();
       retries.wake();
     }
@@ -195,7 +194,7 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
   private CompletableFuture<?> copy(SwitchMove move, long attempt) {
     List<StageSwitch> parts = new ArrayList<>();
     NetworkCommands.split(
-        view.stateMachine(move.from()).state().items(move.dpid()),
+        view.stateMachine(move.from()).image().items(move.dpid()),
         items -> part(move, attempt, 1, false, SwitchImage.of(items)),
         parts);
     CompletableFuture<?>[] copied = new CompletableFuture<?>[parts.size()];
@@ -230,7 +229,7 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
    * succeeds, so the state can be copied again if necessary.
    */
   private CompletableFuture<?> activate(SwitchMove move) {
-    MoveState stateInOldPartition = view.stateMachine(move.from()).state().moves.of(move.dpid());
+    MoveState stateInOldPartition = view.stateMachine(move.from()).image().moveStateOf(move.dpid());
     if (stateInOldPartition.moveId() > move.id()
         || stateInOldPartition instanceof MoveState.Gone
             && stateInOldPartition.moveId() == move.id()) {

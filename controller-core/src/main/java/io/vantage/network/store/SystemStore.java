@@ -13,43 +13,41 @@ import io.vantage.network.SwitchMove;
 import io.vantage.network.SwitchMove.Phase;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
 
 /**
- * Stores the global state: the partition of each switch, the moves in progress, the drained
- * replicas and the configuration. Its maps are persistent trees, so that readers get immutable
- * values without a copy. Only the apply thread of the system partition writes.
+ * Applies commands to the global state: the partition of each switch, the moves in progress, the
+ * drained replicas and the configuration.
  */
 final class SystemStore {
   private final Consumer<NetworkEvent> events;
-  private volatile TreePMap<DatapathId, PartitionId> assignments = TreePMap.empty();
-  private volatile TreePMap<String, String> configuration = TreePMap.empty();
-  private volatile TreePMap<DatapathId, SwitchMove> moves = TreePMap.empty();
-  private volatile DrainState drainState = DrainState.NONE;
+  private TreePMap<DatapathId, PartitionId> assignments = TreePMap.empty();
+  private TreePMap<String, String> configuration = TreePMap.empty();
+  private TreePMap<DatapathId, SwitchMove> moves = TreePMap.empty();
+  private DrainState drainState = DrainState.NONE;
   private long newestMove;
 
   SystemStore(Consumer<NetworkEvent> events) {
     this.events = events;
   }
 
-  Map<DatapathId, PartitionId> assignments() {
-    return assignments;
-  }
+  /**
+   * The global state at one moment.
+   *
+   * @param newestMove the ID of the newest move
+   */
+  record Tables(
+      SortedMap<DatapathId, PartitionId> assignments,
+      SortedMap<String, String> configuration,
+      SortedMap<DatapathId, SwitchMove> moves,
+      DrainState drainState,
+      long newestMove) {}
 
-  /** Returns the configuration, sorted by key. */
-  Map<String, String> configuration() {
-    return configuration;
-  }
-
-  /** Returns the ongoing moves. */
-  Map<DatapathId, SwitchMove> moves() {
-    return moves;
-  }
-
-  DrainState drainState() {
-    return drainState;
+  Tables tables() {
+    return new Tables(assignments, configuration, moves, drainState, newestMove);
   }
 
   void setDrainState(DrainState state) {
@@ -59,10 +57,6 @@ final class SystemStore {
   void changeDrainState(UnaryOperator<DrainState> change) {
     drainState = change.apply(drainState);
     events.accept(new NetworkEvent.DrainChanged());
-  }
-
-  long newestMove() {
-    return newestMove;
   }
 
   void assign(DatapathId dpid, PartitionId partition) {

@@ -18,77 +18,30 @@ import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.NetworkEvent.PortChanged;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.SwitchState;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /**
- * Stores the switches, ports, links and hosts of one partition. Only the apply thread writes, and
- * any thread may read. An invalid command is rejected before anything is changed.
+ * Applies commands to the {@link StoredTopology} of one partition. An invalid command is rejected
+ * before anything is changed.
  */
 final class TopologyStore {
   private static final long NO_GENERATION = -1;
 
-  final Map<DatapathId, SwitchState> switches = new ConcurrentHashMap<>();
-
-  /** The offset that is added to the Raft term to form each switch's OpenFlow generation ID. */
-  final Map<DatapathId, Long> generationOffsets = new ConcurrentHashMap<>();
-
-  /** The entries of each host, the latest first. A switch has at most one of them. */
-  private final ConcurrentSkipListMap<HostKey, List<Host>> hosts = new ConcurrentSkipListMap<>();
-
-  private final Map<DatapathId, Set<HostKey>> hostsBySwitch = new ConcurrentHashMap<>();
-  private final SwitchCopies changes;
   private final Consumer<NetworkEvent> events;
+  private StoredTopology stored = StoredTopology.EMPTY;
 
-  TopologyStore(SwitchCopies changes, Consumer<NetworkEvent> events) {
-    this.changes = changes;
+  TopologyStore(Consumer<NetworkEvent> events) {
     this.events = events;
   }
 
-  /** Returns the hosts by MAC address, then VLAN. */
-  Collection<Host> hosts() {
-    return hosts.values().stream().flatMap(List::stream).toList();
-  }
-
-  /** Returns the hosts at a switch, by MAC address, then VLAN. */
-  List<Host> hostsAt(DatapathId dpid) {
-    return hostsBySwitch.getOrDefault(dpid, Set.of()).stream()
-        .sorted()
-        .flatMap(key -> hostAt(dpid, key).stream())
-        .toList();
-  }
-
-  /** Returns the entries of a host, the latest first. */
-  List<Host> host(HostKey key) {
-    return hosts.getOrDefault(key, List.of());
-  }
-
-  private Optional<Host> hostAt(DatapathId dpid, HostKey key) {
-    return host(key).stream().filter(host -> host.location().dpid().equals(dpid)).findFirst();
-  }
-
-  /** Returns a collection with the switch, or an empty one. */
-  Collection<SwitchState> switchStates(DatapathId id) {
-    SwitchState state = switches.get(id);
-    return state == null ? List.of() : List.of(state);
-  }
-
-  boolean knows(DatapathId dpid) {
-    return switches.containsKey(dpid);
-  }
-
-  /** Returns whether this partition stores anything about the switch. */
-  boolean hasStateOf(DatapathId dpid) {
-    return switches.containsKey(dpid) || generationOffsets.containsKey(dpid);
+  StoredTopology stored() {
+    return stored;
   }
 
   void connect(SwitchInfo described, Collection<Port> reported) {
@@ -103,7 +56,7 @@ final class TopologyStore {
     SwitchState emptyState =
         new SwitchState(
             described.withConnected(false), ImmutableSortedMap.of(), ImmutableSortedSet.of());
-    SwitchState old = switches.getOrDefault(described.id(), emptyState);
+    SwitchState old = stored.switchState(described.id()).orElse(emptyState);
     if (reported.isEmpty()) {
       ports.putAll(old.ports());
     }
@@ -112,17 +65,16 @@ final class TopologyStore {
   }
 
   void declare(SwitchInfo described) {
-    if (!knows(described.id())) {
+    if (!stored.knows(described.id())) {
       SwitchInfo sw = described.withConnected(false);
       restore(new SwitchState(sw, ImmutableSortedMap.of(), ImmutableSortedSet.of()));
-      changes.changed(sw.id());
       events.accept(new NetworkEvent.SwitchChanged(Change.PUT, sw));
     }
   }
 
   /** Returns a switch, or rejects the command with the given reason if the switch is unknown. */
   private SwitchState requireSwitch(DatapathId id, String reason, Object... arguments) {
-    SwitchState known = switches.get(id);
+    SwitchState known = stored.switches().get(id);
     rejectUnless(known != null, reason, arguments);
     return known;
   }
@@ -133,15 +85,14 @@ final class TopologyStore {
   }
 
   void remove(DatapathId id) {
-    SwitchState old = switches.get(id);
+    SwitchState old = stored.switches().get(id);
     if (old == null) {
       return;
     }
     rejectUnless(!old.sw().connected(), "switch %s is connected and cannot be removed", id);
-    switches.remove(id);
-    changes.changed(id);
+    stored = stored.withSwitches(stored.switches().minus(id));
     old.links().forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
-    hostsAt(id).forEach(this::forget);
+    stored.hostsAt(id).values().forEach(this::forget);
     old.ports().values().forEach(p -> events.accept(new PortChanged(Change.REMOVED, p)));
     events.accept(new NetworkEvent.SwitchChanged(Change.REMOVED, old.sw()));
   }
@@ -168,14 +119,14 @@ final class TopologyStore {
     rejectUnless(old.isPortUp(from), "link from port %s, which is down or unknown", from);
     replace(old, old.sw(), old.ports(), union(old.links(), Set.of(link)), Set.of());
     if (old.links().stream().noneMatch(other -> other.from().equals(from))) {
-      hostsAt(from.dpid()).stream()
+      stored.hostsAt(from.dpid()).values().stream()
           .filter(host -> host.location().equals(from))
           .forEach(this::forget);
     }
   }
 
   void removeLink(Link link) {
-    SwitchState old = switches.get(link.from().dpid());
+    SwitchState old = stored.switches().get(link.from().dpid());
     if (old != null) {
       replace(old, old.sw(), old.ports(), difference(old.links(), Set.of(link)), Set.of());
     }
@@ -188,12 +139,15 @@ final class TopologyStore {
   void updateHost(Host reported) {
     HostKey key = HostKey.of(reported);
     update(
-        hostAt(reported.location().dpid(), key).or(() -> host(key).stream().findFirst()), reported);
+        stored
+            .hostAt(reported.location().dpid(), key)
+            .or(() -> stored.host(key).stream().findFirst()),
+        reported);
   }
 
   /** Does the same, but leaves the host's entries at other switches alone. */
   void updateHostAtSwitch(Host reported) {
-    update(hostAt(reported.location().dpid(), HostKey.of(reported)), reported);
+    update(stored.hostAt(reported.location().dpid(), HostKey.of(reported)), reported);
   }
 
   private void update(Optional<Host> entry, Host reported) {
@@ -214,7 +168,8 @@ final class TopologyStore {
   }
 
   void removeAddresses(NetworkCommand.RemoveAddresses remove) {
-    hostAt(remove.dpid(), new HostKey(remove.mac(), remove.vlan()))
+    stored
+        .hostAt(remove.dpid(), new HostKey(remove.mac(), remove.vlan()))
         .filter(old -> old.location().equals(remove.location()))
         .ifPresent(old ->
             put(
@@ -225,44 +180,23 @@ final class TopologyStore {
   private void put(Optional<Host> old, Host host) {
     if (!old.equals(Optional.of(host))) {
       store(old, host);
-      changes.changed(HostKey.of(host));
       events.accept(new NetworkEvent.HostChanged(Change.PUT, host, old.orElse(host)));
     }
   }
 
-  /** Adds or replaces an entry in one step, without an event. */
+  /** Adds or replaces an entry, without an event. */
   private void store(Optional<Host> old, Host host) {
-    HostKey key = HostKey.of(host);
-    DatapathId dpid = host.location().dpid();
-    List<Host> entries = new ArrayList<>(host(key));
-    old.ifPresent(entries::remove);
-    entries.add(host);
-    entries.sort(HostKey.BY_SIGHTING.reversed());
-    hosts.put(key, List.copyOf(entries));
-    hostsBySwitch.computeIfAbsent(dpid, first -> ConcurrentHashMap.newKeySet()).add(key);
-    old.filter(before -> !before.location().dpid().equals(dpid)).ifPresent(this::removeFromIndex);
+    old.ifPresent(this::delete);
+    stored = stored.with(host);
   }
 
   private void delete(Host host) {
-    hosts.compute(
-        HostKey.of(host),
-        (key, entries) ->
-            entries.size() == 1
-                ? null
-                : entries.stream().filter(other -> !other.equals(host)).toList());
-    removeFromIndex(host);
-  }
-
-  private void removeFromIndex(Host host) {
-    Set<HostKey> keys = hostsBySwitch.get(host.location().dpid());
-    keys.remove(HostKey.of(host));
-    if (keys.isEmpty()) {
-      hostsBySwitch.remove(host.location().dpid());
-    }
+    stored = stored.without(host);
   }
 
   void removeHost(NetworkCommand.RemoveHost remove) {
-    hostAt(remove.dpid(), new HostKey(remove.mac(), remove.vlan()))
+    stored
+        .hostAt(remove.dpid(), new HostKey(remove.mac(), remove.vlan()))
         .filter(old -> old.sinceMillis() <= remove.sinceMillis())
         .ifPresent(this::forget);
   }
@@ -271,7 +205,7 @@ final class TopologyStore {
     // Compare by subtraction, because generation IDs wrap around.
     boolean mustRaise = observed != NO_GENERATION && generation(dpid, term) - observed <= 0;
     if (mustRaise) {
-      generationOffsets.put(dpid, observed + 1 - term);
+      restore(new Snapshots.Generation(dpid, observed + 1 - term));
     }
   }
 
@@ -280,27 +214,31 @@ final class TopologyStore {
    * term}.
    */
   long generation(DatapathId dpid, long term) {
-    return generationOffsets.getOrDefault(dpid, 0L) + term;
+    return stored.generationOffset(dpid) + term;
   }
 
   /** Removes a switch without events, because it has moved to another partition. */
   void drop(DatapathId dpid) {
-    switches.remove(dpid);
-    generationOffsets.remove(dpid);
-    hostsAt(dpid).forEach(this::delete);
+    stored =
+        stored
+            .withSwitches(stored.switches().minus(dpid))
+            .withGenerationOffsets(stored.generationOffsets().minus(dpid));
+    stored.hostsAt(dpid).values().forEach(this::delete);
   }
 
   /** Restores a value of a snapshot or of a copied switch, without checks or events. */
   void restore(SwitchState state) {
-    switches.put(state.sw().id(), state);
+    stored = stored.withSwitches(stored.switches().plus(state.sw().id(), state));
   }
 
   void restore(Host host) {
-    store(hostAt(host.location().dpid(), HostKey.of(host)), host);
+    store(stored.hostAt(host.location().dpid(), HostKey.of(host)), host);
   }
 
   void restore(Snapshots.Generation generation) {
-    generationOffsets.put(generation.dpid(), generation.base());
+    stored =
+        stored.withGenerationOffsets(
+            stored.generationOffsets().plus(generation.dpid(), generation.base()));
   }
 
   /**
@@ -326,8 +264,7 @@ final class TopologyStore {
     if (updated.equals(old)) {
       return;
     }
-    switches.put(sw.id(), updated);
-    changes.changed(sw.id());
+    restore(updated);
     if (!old.sw().equals(sw)) {
       events.accept(new NetworkEvent.SwitchChanged(Change.PUT, sw));
     }
@@ -363,7 +300,6 @@ final class TopologyStore {
 
   private void forget(Host host) {
     delete(host);
-    changes.changed(HostKey.of(host));
     events.accept(new NetworkEvent.HostChanged(Change.REMOVED, host, host));
   }
 }

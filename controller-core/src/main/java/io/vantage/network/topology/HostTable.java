@@ -2,7 +2,6 @@ package io.vantage.network.topology;
 
 import com.google.common.base.Suppliers;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import java.net.InetAddress;
@@ -129,16 +128,6 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
     return byLocation.getOrDefault(port, TreePSet.empty()).stream()
         .flatMap(key -> entriesOf(key).stream())
         .filter(host -> host.location().equals(port))
-        .toList();
-  }
-
-  /** Returns the keys of the hosts at any port of a switch. */
-  List<HostKey> keysAt(DatapathId dpid) {
-    return byLocation
-        .subMap(new ConnectPoint(dpid, 0), true, new ConnectPoint(dpid, -1), true)
-        .values()
-        .stream()
-        .flatMap(Set::stream)
         .toList();
   }
 

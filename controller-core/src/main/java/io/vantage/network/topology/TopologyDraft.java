@@ -134,10 +134,6 @@ public final class TopologyDraft {
     }
   }
 
-  public Set<Link> knownLinks() {
-    return known;
-  }
-
   /**
    * Returns whether a link's port is up. A port of an unknown switch counts as up, because that
    * switch's partition may just lag behind on this replica. Dropping the link would turn its other
@@ -146,17 +142,5 @@ public final class TopologyDraft {
   private boolean isUp(ConnectPoint location) {
     SwitchState state = states.get(location.dpid());
     return state == null || state.isPortUp(location);
-  }
-
-  public Set<DatapathId> switches() {
-    return switches.keySet();
-  }
-
-  public List<HostKey> hostsAt(DatapathId dpid) {
-    return hosts.keysAt(dpid);
-  }
-
-  public Set<HostKey> hosts() {
-    return hosts.byKey.keySet();
   }
 }

@@ -46,8 +46,7 @@ final class AppSettings<C extends Record> implements NetworkListener {
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
     boolean affectsApp =
         event instanceof NetworkEvent.ConfigurationChanged change
-                && change.key().equals(Apps.settingsKey(app.name))
-            || event instanceof NetworkEvent.PartitionRestored;
+            && change.key().equals(Apps.settingsKey(app.name));
     if (affectsApp && isDeliveryPending.compareAndSet(false, true)) {
       app.thread.execute(() -> {
         isDeliveryPending.set(false);

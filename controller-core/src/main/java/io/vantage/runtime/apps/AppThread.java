@@ -2,10 +2,8 @@ package io.vantage.runtime.apps;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.OverloadedException;
-import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.TimeSource;
-import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import java.lang.management.ManagementFactory;
@@ -13,10 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,8 +30,7 @@ import java.util.function.LongSupplier;
  * app cannot block a switch's event loop or a partition's apply thread.
  *
  * <p>All queues are bounded. Packets also have a maximum waiting time (see {@link
- * #releaseLatePackets}). Events that do not fit are dropped, and the listener later gets a {@code
- * PartitionRestored} event, which tells it to read the view again. Thread-safe.
+ * #releaseLatePackets}). An {@link EventQueue} merges the events that do not fit. Thread-safe.
  */
 final class AppThread {
   /** A call that takes longer than this is late. */
@@ -225,25 +220,7 @@ final class AppThread {
    * @param listener is called on this thread, and must not throw
    */
   NetworkView.Subscription subscribe(NetworkView view, NetworkListener listener) {
-    Set<PartitionId> partitionsWithDroppedEvents = ConcurrentHashMap.newKeySet();
-    return view.subscribe((partition, index, event) -> {
-      // After a dropped event, later ones are dropped too, because the listener will read the
-      // view again.
-      if (!partitionsWithDroppedEvents.contains(partition) && eventPermits.tryAcquire()) {
-        execute(() -> {
-          eventPermits.release();
-          listener.onEvent(partition, index, event);
-        });
-        return;
-      }
-      app.missedEvents.increment();
-      if (partitionsWithDroppedEvents.add(partition)) {
-        execute(() -> {
-          partitionsWithDroppedEvents.remove(partition); // first, so that no later event is dropped
-          listener.onEvent(partition, 0, new NetworkEvent.PartitionRestored(partition));
-        });
-      }
-    });
+    return view.subscribe(new EventQueue(view, app, eventPermits, listener));
   }
 
   /**
@@ -311,7 +288,7 @@ final class AppThread {
     var _ = Uninterruptibles.awaitTerminationUninterruptibly(worker, timeout);
   }
 
-  private void runTimed(Runnable code) {
+  void runTimed(Runnable code) {
     // Set the lowest bit, so that the value never equals IDLE.
     busySinceNanos = nanoTime.getAsLong() | 1;
     current = Thread.currentThread();

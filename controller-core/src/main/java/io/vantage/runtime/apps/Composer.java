@@ -107,7 +107,7 @@ public final class Composer implements InternalApp {
                 new CoalescingTask(context, CONFLICT_DELAY, this::checkConflicts)));
     failClosed.follow(network.view(), this::update);
     reconciler.dependsOn(Input.events(this::follow));
-    reconciler.setPlanner(outdated -> sw -> rulesOf(sw, context));
+    reconciler.setPlanner((image, _) -> sw -> rulesOf(sw, image, context));
   }
 
   /** Computes the rules again, because an app has started or stopped. */
@@ -147,15 +147,14 @@ public final class Composer implements InternalApp {
     }
   }
 
-  private Step<DesiredRules> rulesOf(SwitchInfo sw, InternalContext context) {
-    NetworkView view = network.view();
+  private Step<DesiredRules> rulesOf(SwitchInfo sw, NetworkView view, InternalContext context) {
     List<FlowRule> captures = requests.rulesOf(sw, view.topology(), context.paths());
     if (!sw.hasAppTables()) {
       return Step.done(DesiredRules.of(captures));
     }
     List<FlowRule> rules = new ArrayList<>(Collections2.filter(captures, Composition::includes));
-    storedRules(sw.id()).forEach(entry -> rules.add(entry.rule()));
-    List<Integer> tables = tablesOn(sw.id(), rules);
+    storedRules(sw.id(), view).forEach(entry -> rules.add(entry.rule()));
+    List<Integer> tables = tablesOn(sw.id(), rules, view);
     tablesInUse.compute(sw.id(), (same, old) -> tables.isEmpty() ? null : tables);
     rulesChanged(sw.id());
     List<Integer> meters =
@@ -171,14 +170,15 @@ public final class Composer implements InternalApp {
             requests.watchRulesOf(sw, view.topology(), context.paths()))
         .next(
             Maps.uniqueIndex(
-                context.rules().entries(sw.id(), entry -> Composition.connectsApps(entry.rule())),
+                context
+                    .rulesIn(view)
+                    .entries(sw.id(), entry -> Composition.connectsApps(entry.rule())),
                 entry -> entry.rule().key()))
         .map(next -> DesiredRules.of(Stream.concat(captures.stream(), next.stream()).toList()));
   }
 
-  private List<FlowEntry> storedRules(DatapathId dpid) {
-    return network
-        .view()
+  private List<FlowEntry> storedRules(DatapathId dpid, NetworkView view) {
+    return view
         .rules(dpid)
         .select(part -> !part.owner().equals(OWNER) && AppTables.meansOwn(part.table()))
         .stream()
@@ -189,8 +189,8 @@ public final class Composer implements InternalApp {
   }
 
   /** Returns the tables of the apps that run or have left rules, in the order of their names. */
-  private List<Integer> tablesOn(DatapathId dpid, List<FlowRule> rules) {
-    Map<Integer, String> apps = AppTables.all(network.view());
+  private List<Integer> tablesOn(DatapathId dpid, List<FlowRule> rules, NetworkView view) {
+    Map<Integer, String> apps = AppTables.all(view);
     Set<String> running = runningApps.get().collect(Collectors.toSet());
     return Streams.concat(
             Maps.filterValues(apps, running::contains).keySet().stream(),
@@ -224,7 +224,7 @@ public final class Composer implements InternalApp {
                   Stream.concat(
                           Lists.reverse(sw.ephemeral.rules()).stream()
                               .filter(Composition::includes),
-                          storedRules(dpid).stream()
+                          storedRules(dpid, network.view()).stream()
                               .sorted(Comparator.comparingLong(FlowEntry::revision).reversed())
                               .map(FlowEntry::rule))
                       // This leaves out the copies for fragments, which another app makes.

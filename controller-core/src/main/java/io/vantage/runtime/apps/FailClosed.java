@@ -41,9 +41,8 @@ public final class FailClosed {
   /** Keeps the filters up to date, and calls a listener after each change. */
   void follow(NetworkView view, Runnable onChange) {
     view.subscribe((partition, index, event) -> {
-      if (event instanceof NetworkEvent.PartitionRestored
-          || (event instanceof NetworkEvent.ConfigurationChanged changed
-              && (isKey(changed.key()) || changed.key().startsWith(AppTables.KEY_PREFIX)))) {
+      if (event instanceof NetworkEvent.ConfigurationChanged changed
+          && (isKey(changed.key()) || changed.key().startsWith(AppTables.KEY_PREFIX))) {
         read(view);
         onChange.run();
       }

@@ -5,14 +5,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.StateEntry;
-import io.vantage.network.StateKey;
 import io.vantage.network.StateMap;
 import io.vantage.northbound.AppMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -90,22 +88,12 @@ record ReplicatedMap<V>(
   public void onChange(BiConsumer<String, Optional<V>> listener) {
     Set<String> knownKeys = ConcurrentHashMap.newKeySet();
     context.onEvent((partition, index, event) -> {
-      if (event instanceof NetworkEvent.StateChanged changed) {
-        StateKey key = changed.entry().key();
-        if (entries.owns(key)) {
-          notifyListener(key.key(), knownKeys, listener);
-        }
-      } else if (event instanceof NetworkEvent.PartitionRestored) {
-        notifyOfAllKeys(knownKeys, listener);
+      if (event instanceof NetworkEvent.StateChanged changed
+          && entries.owns(changed.entry().key())) {
+        notifyListener(changed.entry().key().key(), knownKeys, listener);
       }
     });
-    notifyOfAllKeys(knownKeys, listener);
-  }
-
-  private void notifyOfAllKeys(Set<String> knownKeys, BiConsumer<String, Optional<V>> listener) {
-    Set<String> keys = new TreeSet<>(knownKeys);
-    keys.addAll(entries.all().keySet());
-    keys.forEach(key -> notifyListener(key, knownKeys, listener));
+    entries.inOrder().forEach(entry -> notifyListener(entry.key().key(), knownKeys, listener));
   }
 
   /**

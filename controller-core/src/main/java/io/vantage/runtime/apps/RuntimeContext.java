@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.Lists;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
@@ -331,6 +332,14 @@ public final class RuntimeContext implements InternalContext, AutoCloseable {
   @Override
   public boolean leadsCluster() {
     return cluster.partition(PartitionId.SYSTEM).isUpToDateLeader() && mayAct();
+  }
+
+  @Override
+  public List<Leadership> leaderships() {
+    return cluster.partitions().values().stream()
+        .filter(PartitionLog::isUpToDateLeader)
+        .map(PartitionLog::leadership)
+        .toList();
   }
 
   @Override

@@ -137,6 +137,14 @@ public final class FakeCluster implements Cluster {
   }
 
   /**
+   * Gathers the updates of up to 20 ms into one batch, and publishes every third batch as a
+   * snapshot. It is for a single replica in virtual time.
+   */
+  public void batchRandomly(Random random) {
+    consensus.batching = Optional.of(random);
+  }
+
+  /**
    * Appoints a leader or none, in the next term. It returns when the listeners of all replicas that
    * are not cut off have been called.
    */

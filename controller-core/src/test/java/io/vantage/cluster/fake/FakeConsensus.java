@@ -44,6 +44,8 @@ final class FakeConsensus {
   /** The source of the followers' lags, if they have any. */
   volatile Optional<Random> lag = Optional.empty();
 
+  volatile Optional<Random> batching = Optional.empty();
+
   FakeConsensus(ReplicaId leader, List<PartitionId> ids, Optional<VirtualTime> time) {
     this.time = time;
     this.clock = time.map(VirtualTime::clock).orElseGet(Clock::systemUTC);

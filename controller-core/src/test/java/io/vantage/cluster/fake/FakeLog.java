@@ -67,9 +67,28 @@ final class FakeLog implements PartitionLog {
 
   private void submit(Proposal proposal) {
     uncommitted.add(proposal);
+    if (consensus.batching.isPresent()) {
+      Random random = consensus.batching.get();
+      after(Duration.ofMillis(1 + random.nextInt(20)), partition.thread, () -> commitBatch(random));
+      return;
+    }
     commitAll();
     if (!uncommitted.isEmpty()) {
       consensus.withTimeout(proposal.response, COMMIT_TIMEOUT);
+    }
+  }
+
+  private void commitBatch(Random random) {
+    List<Proposal> batch = List.copyOf(uncommitted);
+    uncommitted.clear();
+    int first = partition.entries.size() + 1;
+    for (Proposal each : batch) {
+      partition.entries.add(
+          new FakePartition.Entry(leadership.term(), consensus.clock.millis(), each.update));
+    }
+    List<byte[]> results = state.applyAsOne(partition.entries, random.nextInt(3) == 0);
+    for (int i = 0; i < batch.size(); i++) {
+      batch.get(i).response.complete(new Committed(id(), first + i, results.get(i)));
     }
   }
 

@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
@@ -32,10 +33,26 @@ final class FakeState {
     while (applied < index) {
       FakePartition.Entry entry = entries.get(applied);
       result = machine.apply(applied + 1, entry.term(), entry.millis(), entry.update().clone());
+      machine.endBatch(applied + 1);
       applied++;
       notifyWaiting();
     }
     return result;
+  }
+
+  /** Applies all new entries as one batch or snapshot, and returns their results. */
+  List<byte[]> applyAsOne(List<FakePartition.Entry> entries, boolean asSnapshot) {
+    List<byte[]> results = new ArrayList<>();
+    for (FakePartition.Entry entry : entries.subList(applied, entries.size())) {
+      results.add(machine.apply(++applied, entry.term(), entry.millis(), entry.update().clone()));
+    }
+    if (asSnapshot && !results.isEmpty()) {
+      restore(this);
+    } else {
+      machine.endBatch(applied);
+      notifyWaiting();
+    }
+    return results;
   }
 
   /** Replaces this state by a snapshot of another one. */

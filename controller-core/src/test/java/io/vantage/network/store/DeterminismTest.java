@@ -3,6 +3,7 @@ package io.vantage.network.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.fake.FakeCluster;
@@ -44,6 +45,7 @@ class DeterminismTest {
 
     void apply(long index, byte[] update) {
       byte[] result = machine.apply(index, 1 + index / 100, index, update);
+      machine.endBatch(index);
       results.add(NetworkStateMachine.decodeResult(result));
     }
 
@@ -74,8 +76,7 @@ class DeterminismTest {
   }
 
   @RepeatedTest(5)
-  void shouldShowWhatIsStoredHoweverSeldomTheTopologyIsRead(RepetitionInfo repetition)
-      throws IOException {
+  void shouldShowWhatIsStored(RepetitionInfo repetition) throws IOException {
     int seed = repetition.getCurrentRepetition();
     RandomCommands commands = new RandomCommands(seed);
     Copy copy = new Copy();
@@ -87,13 +88,13 @@ class DeterminismTest {
         copy.machine.restore(index, new ByteArrayInputStream(empty));
       }
       if (index % seed == 0) {
-        assertShows(copy.view.topology(), copy.machine.state().topology, seed + "/" + index);
+        assertShows(copy.view.topology(), copy.machine.image().topology(), seed + "/" + index);
       }
     }
   }
 
-  private static void assertShows(Topology shown, TopologyStore stored, String when) {
-    var states = new TreeMap<>(stored.switches);
+  private static void assertShows(Topology shown, StoredTopology stored, String when) {
+    var states = new TreeMap<>(stored.switches());
     List<Link> links =
         states.values().stream()
             .flatMap(state -> state.links().stream())
@@ -116,7 +117,9 @@ class DeterminismTest {
       assertThat(shown.hostsWith(address))
           .as(when)
           .isEqualTo(
-              stored.hosts().stream().filter(host -> host.addresses().contains(address)).toList());
+              Streams.stream(stored.hosts())
+                  .filter(host -> host.addresses().contains(address))
+                  .toList());
     }
   }
 

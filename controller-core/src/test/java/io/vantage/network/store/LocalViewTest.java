@@ -65,6 +65,7 @@ class LocalViewTest {
     machine.apply(1, 1, 0, NetworkTypes.CODEC.encode(TestNetwork.connectCommand(dpid, 1)));
     machine.apply(
         2, 1, 0, NetworkTypes.CODEC.encode(new NetworkCommand.AddFlows(dpid, List.of(rule))));
+    machine.endBatch(2);
 
     assertThat(late.flow(rule.key())).isPresent();
     assertThat(late.flows(dpid)).hasSize(1);

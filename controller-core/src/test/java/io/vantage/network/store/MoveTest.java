@@ -257,9 +257,9 @@ class MoveTest {
     return "%s %s %s %s %s"
         .formatted(
             member.id,
-            view.copies.holder(DPID),
-            view.stateMachine(P1).state().moves.of(DPID).getClass().getSimpleName(),
-            view.stateMachine(P2).state().moves.of(DPID).getClass().getSimpleName(),
+            view.latest().copies.holder(DPID),
+            view.stateMachine(P1).image().moveStateOf(DPID).getClass().getSimpleName(),
+            view.stateMachine(P2).image().moveStateOf(DPID).getClass().getSimpleName(),
             view.flows(DPID).size());
   }
 
@@ -294,7 +294,7 @@ class MoveTest {
       assertThat(view.flows(DPID)).hasSameSizeAs(flows.keySet());
       for (PartitionId partition : List.of(P1, P2)) {
         assertThat(member.snapshot(partition)).isEqualTo(reference.snapshot(partition));
-        boolean has = view.stateMachine(partition).state().topology.knows(DPID);
+        boolean has = view.stateMachine(partition).image().topology().knows(DPID);
         assertThat(has).as("%s at %s", DPID, partition).isEqualTo(partition.equals(owner));
       }
     }
@@ -321,7 +321,7 @@ class MoveTest {
 
   private SwitchImage image(PartitionId partition) {
     LocalView view = leader(partition).view;
-    return SwitchImage.of(view.stateMachine(partition).state().items(DPID));
+    return SwitchImage.of(view.stateMachine(partition).image().items(DPID));
   }
 
   @RepeatedTest(5)
@@ -422,7 +422,7 @@ class MoveTest {
   }
 
   private MoveState moveState(PartitionId partition) {
-    return leader(partition).view.stateMachine(partition).state().moves.of(DPID);
+    return leader(partition).view.stateMachine(partition).image().moveStateOf(DPID);
   }
 
   @Test

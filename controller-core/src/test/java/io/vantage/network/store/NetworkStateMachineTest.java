@@ -71,8 +71,9 @@ class NetworkStateMachineTest {
 
   private CommandResult apply(PartitionId partition, long term, NetworkCommand command) {
     byte[] update = NetworkTypes.CODEC.encode(command);
-    return NetworkStateMachine.decodeResult(
-        view.stateMachine(partition).apply(++index, term, 0, update));
+    byte[] result = view.stateMachine(partition).apply(++index, term, 0, update);
+    view.stateMachine(partition).endBatch(index);
+    return NetworkStateMachine.decodeResult(result);
   }
 
   private void assertDone(PartitionId partition, NetworkCommand command) {
@@ -378,6 +379,7 @@ class NetworkStateMachineTest {
     List<Long> revisions = new ArrayList<>();
     for (FlowRule rule : List.of(first, second, first)) { // all in one log entry
       machine.apply(77, 1, 0, NetworkTypes.CODEC.encode(add(rule)));
+      machine.endBatch(77);
       revisions.add(entry(rule).revision());
     }
 
@@ -556,7 +558,11 @@ class NetworkStateMachineTest {
 
     view.stateMachine(P1).restore(1, new ByteArrayInputStream(saved.toByteArray()));
 
-    assertThat(events).containsExactly(new NetworkEvent.PartitionRestored(P1));
+    assertThat(events)
+        .containsExactly(
+            new NetworkEvent.PartitionRestored(P1),
+            new NetworkEvent.SwitchChanged(NetworkEvent.Change.PUT, then.switches().get(A)),
+            new NetworkEvent.HostChanged(NetworkEvent.Change.PUT, host(A, 1, 5), host(A, 2, 6)));
     assertThat(view.topology().hosts()).isEqualTo(then.hosts());
     assertThat(view.topology().switches()).isEqualTo(then.switches());
     assertThat(view.topology().version()).isGreaterThan(version);

@@ -123,6 +123,7 @@ class PartitionCopyTest {
   void shouldNotOmitAPartitionThatHasASwitch() {
     byte[] assign = NetworkTypes.CODEC.encode(new NetworkCommand.AssignSwitch(SWITCH, DATA.get(2)));
     view.stateMachine(PartitionId.SYSTEM).apply(1, 1, 0, assign);
+    view.stateMachine(PartitionId.SYSTEM).endBatch(1);
 
     assertThat(view.desired(DATA.subList(0, 2))).isEmpty();
   }
@@ -158,7 +159,7 @@ class PartitionCopyTest {
   private void stage(long move, int from, int to) {
     apply(to, new StageSwitch(SWITCH, move, 1, 0, false, SwitchImage.EMPTY));
     apply(from, new FreezeSwitch(SWITCH, move));
-    SwitchImage image = SwitchImage.of(view.stateMachine(DATA.get(from)).state().items(SWITCH));
+    SwitchImage image = SwitchImage.of(view.stateMachine(DATA.get(from)).image().items(SWITCH));
     apply(to, new StageSwitch(SWITCH, move, 1, 1, true, image));
   }
 
@@ -173,7 +174,8 @@ class PartitionCopyTest {
     assertThat(view.stateMachine(DATA.get(partition)).apply(1, 1, 0, update))
         .as("%s", command)
         .isEmpty();
-    copies.add(DATA.stream().map(id -> view.stateMachine(id).copy()).toList());
+    view.stateMachine(DATA.get(partition)).endBatch(1);
+    copies.add(DATA.stream().map(id -> PartitionCopy.of(view.stateMachine(id).image())).toList());
     added.add(rules);
   }
 }

@@ -166,7 +166,8 @@ final class SampleCommands {
         machine.apply(1, 3, 0, NetworkTypes.CODEC.encode(command));
       }
     }
-    return SwitchImage.of(machine.state().items(SWITCH));
+    machine.endBatch(1);
+    return SwitchImage.of(machine.image().items(SWITCH));
   }
 
   /** Those that have nothing to do with moves. */

@@ -34,6 +34,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -444,34 +445,33 @@ class IsolationTest {
   }
 
   @Test
-  void shouldTellAnAppThatMissedEventsToLookAnew() {
-    AtomicInteger notifications = new AtomicInteger();
-    AtomicInteger anew = new AtomicInteger();
-    CountDownLatch asleep = new CountDownLatch(1);
+  void shouldGiveASlowAppTheNetEffectOfTheEventsThatItHasMissed() {
+    List<NetworkEvent> events = Collections.synchronizedList(new ArrayList<>());
     install(
         app(
             "sleepy",
             context ->
-                context.onEvent((partition, index, event) -> {
-                  asleep.countDown();
+                context.onEvent((_, _, event) -> {
                   block();
-                  notifications.incrementAndGet();
-                  if (event instanceof NetworkEvent.PartitionRestored) {
-                    anew.incrementAndGet();
-                  }
+                  events.add(event);
                 })));
-    int changes = 10_050;
+    int flaps = 10_050;
     List<CompletableFuture<Receipt>> applied = new ArrayList<>();
-    for (int i = 0; i < changes; i++) {
+    for (int i = 0; i < flaps; i++) {
       Port changed = TestNetwork.port(dpid, 2, i % 2 == 1);
       applied.add(network.network().submit(TestNetwork.updatePort(changed)));
     }
     applied.forEach(CompletableFuture::join);
-    await().until(() -> asleep.getCount() == 0);
+    Port last = TestNetwork.port(dpid, 77, true);
+    network.apply(TestNetwork.updatePort(last));
     release.countDown();
-    await().until(() -> anew.get() == 1);
-    assertThat(statistics("sleepy").missedEvents()).isPositive();
-    assertThat(notifications.get() - 1 + statistics("sleepy").missedEvents()).isEqualTo(changes);
+
+    await()
+        .until(() -> events.contains(new NetworkEvent.PortChanged(NetworkEvent.Change.PUT, last)));
+    int gap = events.indexOf(new NetworkEvent.PartitionRestored(PartitionId.data(1)));
+    assertThat(gap + statistics("sleepy").missedEvents()).isEqualTo(flaps + 1);
+    // The flapping port is in the difference only if the app has last seen it down.
+    assertThat(events).hasSize(gap + 2 + gap % 2);
   }
 
   @Test

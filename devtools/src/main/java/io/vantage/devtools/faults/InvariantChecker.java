@@ -148,6 +148,7 @@ final class InvariantChecker {
   final class Log {
     private final ReplicaId replica;
     private final Map<PartitionId, LogPosition> positions = new HashMap<>();
+    private final Map<PartitionId, Long> snapshots = new HashMap<>();
     private final Map<PartitionId, Integer> hashes = new HashMap<>();
     private final Table<PartitionId, MacAddress, Host> hosts = HashBasedTable.create();
     private final Map<PartitionId, Map<StateKey, Long>> values = new HashMap<>();
@@ -182,8 +183,11 @@ final class InvariantChecker {
     void onEvent(PartitionId partition, long index, NetworkEvent event) {
       if (event instanceof NetworkEvent.PartitionRestored) {
         positions.remove(partition);
+        snapshots.put(partition, index);
         hosts.clear();
         values.put(partition, new HashMap<>(currentCounters.apply(partition)));
+      }
+      if (snapshots.getOrDefault(partition, -1L) == index) {
         return;
       }
       if (event instanceof NetworkEvent.HostChanged changed

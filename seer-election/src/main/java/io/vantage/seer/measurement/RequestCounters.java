@@ -175,6 +175,11 @@ public final class RequestCounters {
     }
 
     @Override
+    public void endBatch(long index) {
+      machine.endBatch(index);
+    }
+
+    @Override
     public void check(byte[] update) {
       machine.check(update);
     }

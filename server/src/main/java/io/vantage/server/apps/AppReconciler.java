@@ -228,9 +228,8 @@ final class AppReconciler implements AutoCloseable {
   private void subscribe() {
     view.subscribe((partition, index, event) -> {
       if (event instanceof NetworkEvent.ConfigurationChanged changed
-              && (DesiredApp.appOf(changed.key()).isPresent()
-                  || changed.key().equals(GatewayMode.KEY))
-          || event instanceof NetworkEvent.PartitionRestored) {
+          && (DesiredApp.appOf(changed.key()).isPresent()
+              || changed.key().equals(GatewayMode.KEY))) {
         schedule(0, () -> reconcile(0));
       }
     });

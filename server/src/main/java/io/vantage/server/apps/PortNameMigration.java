@@ -47,7 +47,6 @@ public final class PortNameMigration {
             });
     view.subscribe((partition, index, event) -> {
       if (event instanceof NetworkEvent.PortChanged
-          || event instanceof NetworkEvent.PartitionRestored
           || (event instanceof NetworkEvent.ConfigurationChanged each
               && each.key().startsWith(Apps.KEY_PREFIX))) {
         check.wake();

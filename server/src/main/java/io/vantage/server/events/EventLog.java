@@ -81,11 +81,14 @@ final class EventLog {
     }
   }
 
-  /** Adds an event. The log index must not be lower than that of the previous event. */
+  /**
+   * Adds an event. The log index must not be lower than that of the previous event. The events of a
+   * snapshot are left out, because they differ between replicas, and so have no position.
+   */
   synchronized void add(long index, NetworkEvent event) {
     if (event instanceof PartitionRestored) {
       append(EventPosition.afterIndex(index), event);
-    } else {
+    } else if (!newest.position.equals(EventPosition.afterIndex(index))) {
       EventPosition last = newest.position;
       append(new EventPosition(index, last.index() == index ? last.number() + 1 : 0), event);
     }

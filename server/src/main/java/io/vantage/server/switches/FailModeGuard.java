@@ -76,9 +76,8 @@ public final class FailModeGuard implements AutoCloseable {
       if (event instanceof NetworkEvent.SwitchChanged each && each.sw().connected()) {
         newSwitches.add(each.sw().id());
         work.wake();
-      } else if (event instanceof NetworkEvent.PartitionRestored
-          || (event instanceof NetworkEvent.ConfigurationChanged each
-              && each.key().equals(GatewayMode.KEY))) {
+      } else if (event instanceof NetworkEvent.ConfigurationChanged each
+          && each.key().equals(GatewayMode.KEY)) {
         Async.tryExecute(thread, this::requestAll);
       }
     });

@@ -67,8 +67,7 @@ public final class PortReconciler implements AutoCloseable {
     masters
         .view()
         .subscribe((partition, index, event) -> {
-          if (event instanceof NetworkEvent.PartitionRestored
-              || (event instanceof NetworkEvent.ConfigurationChanged each
+          if ((event instanceof NetworkEvent.ConfigurationChanged each
                   && PortSetting.isKey(each.key()))
               || (hasSettings
                   && (event instanceof NetworkEvent.PortChanged

@@ -149,8 +149,7 @@ public final class DetourPlanner implements Input {
   private Set<Integer> takenTags() {
     Set<Integer> tags = new HashSet<>(Collections2.transform(published.all(), Detour::tag));
     context.network().topology().switches().keySet().stream()
-        .flatMap(dpid ->
-            context.rules().entries(dpid, entry -> DetourRules.includes(entry.rule())).stream())
+        .flatMap(dpid -> DetourRules.entriesOn(dpid, context.rules()).stream())
         .flatMap(entry -> entry.rule().match().get(Field.VLAN_VID).stream())
         .forEach(vlan -> tags.add(vlan.number()));
     return tags;

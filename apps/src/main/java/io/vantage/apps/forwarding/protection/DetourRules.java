@@ -9,6 +9,7 @@ import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
@@ -18,6 +19,7 @@ import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkView;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.OwnRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -198,6 +200,11 @@ public final class DetourRules {
   /** Returns whether a rule of the app is one of those that this class builds. */
   public static boolean includes(FlowRule rule) {
     return rule.priority() >= FOREIGN_TAG;
+  }
+
+  /** Returns those rules of a switch, in any state. */
+  public static List<FlowEntry> entriesOn(DatapathId dpid, OwnRules rules) {
+    return rules.entries(dpid, FOREIGN_TAG, NO_RETURN);
   }
 
   /** Returns whether a rule of the app is one of those that {@link #of} builds. */

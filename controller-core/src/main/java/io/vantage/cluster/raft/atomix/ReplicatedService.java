@@ -124,6 +124,7 @@ public class ReplicatedService {
           for (byte[] update : batch.updates()) {
             results.add(applyOne(index, term, update));
           }
+          machine.endBatch(index);
           return new Batch.Response.Applied(index, results);
         });
   }

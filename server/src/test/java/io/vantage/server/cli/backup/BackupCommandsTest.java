@@ -21,7 +21,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.text.MatchText;
 import io.vantage.network.FactStore;
-import io.vantage.network.KnownLinks;
+import io.vantage.network.KnownLink;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.SetConfiguration;
@@ -133,7 +133,7 @@ class BackupCommandsTest {
         all.meters(),
         all.groups(),
         all.flows(),
-        Maps.filterKeys(all.entries(), key -> !key.collection().equals(KnownLinks.COLLECTION)),
+        Maps.filterKeys(all.entries(), key -> !key.collection().equals(KnownLink.COLLECTION)),
         all.configuration());
   }
 
