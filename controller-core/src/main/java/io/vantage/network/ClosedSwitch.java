@@ -3,10 +3,13 @@ package io.vantage.network;
 import io.vantage.model.DatapathId;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Purpose;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Builds the rules with which a policy stops a switch that does not enforce its denials. */
 public final class ClosedSwitch {
@@ -65,5 +68,14 @@ public final class ClosedSwitch {
         && rule.priority() <= TableLayout.BLOCK_PRIORITY
         && rule.match().equals(Match.ANY)
         && Egress.isBuiltIn(rule);
+  }
+
+  /** Returns such rules of a switch, except those that are being removed. */
+  public static Stream<FlowRule> rulesOn(NetworkView view, DatapathId dpid) {
+    return view.rules(dpid).inTable(0).stream()
+        .takeWhile(entry -> entry.rule().priority() >= LOWEST_PRIORITY)
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
+        .map(FlowEntry::rule)
+        .filter(ClosedSwitch::isClosedBy);
   }
 }

@@ -61,7 +61,8 @@ public final class ProtectedPorts {
    */
   public static Set<String> users(ConnectPoint port, NetworkView view) {
     Action toGroup = output(port.port());
-    return view.flows(port.dpid(), entry -> entry.rule().actions().contains(toGroup)).stream()
+    return view.rules(port.dpid()).having(RuleTrait.USES_GROUP).stream()
+        .filter(entry -> entry.rule().actions().contains(toGroup))
         .map(entry -> entry.rule().owner())
         .collect(Collectors.toSet());
   }

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
- * The desired rules of one switch after one command, by key, table, owner and state. Immutable.
+ * The desired rules of one switch after one command, by key, table, owner, state and {@link
+ * RuleTrait}. Immutable.
  *
  * <p>Each selection is sorted by table, descending priority and revision. Making one and asking for
  * its size visit no rule, so a reader pays only for the rules that it reads.
@@ -27,11 +28,16 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
   private static final TreePMap<FlowEntry, FlowEntry> NO_ENTRIES = TreePMap.empty(ORDER);
 
   public static final RuleIndex EMPTY =
-      new RuleIndex(TreePMap.<Hashed, FlowEntry>empty(), TreePMap.empty(), TreePMap.empty());
+      new RuleIndex(
+          TreePMap.<Hashed, FlowEntry>empty(),
+          TreePMap.empty(),
+          TreePMap.empty(),
+          TreePMap.empty());
 
   private final TreePMap<Hashed, FlowEntry> byKey;
   private final TreePMap<Part, TreePMap<FlowEntry, FlowEntry>> parts;
   private final TreePMap<Long, FlowEntry> notAdded;
+  private final TreePMap<RuleTrait, TreePMap<FlowEntry, FlowEntry>> byTrait;
 
   /** Names the rules that one owner has in one table. */
   public record Part(int table, String owner) implements Comparable<Part> {
@@ -63,7 +69,9 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
   private RuleIndex(
       TreePMap<Hashed, FlowEntry> byKey,
       TreePMap<Part, TreePMap<FlowEntry, FlowEntry>> parts,
-      TreePMap<Long, FlowEntry> notAdded) {
+      TreePMap<Long, FlowEntry> notAdded,
+      TreePMap<RuleTrait, TreePMap<FlowEntry, FlowEntry>> byTrait) {
+    this.byTrait = byTrait;
     this.byKey = byKey;
     this.parts = parts;
     this.notAdded = notAdded;
@@ -102,6 +110,10 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
 
   public Collection<FlowEntry> inTable(int table) {
     return select(part -> part.table == table);
+  }
+
+  public Collection<FlowEntry> having(RuleTrait trait) {
+    return byTrait.getOrDefault(trait, NO_ENTRIES).values();
   }
 
   /** Returns the rules that are pending or have failed, by revision. No two rules share one. */
@@ -205,12 +217,17 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
     boolean keepsPlace = old == null || (part.equals(Part.of(old)) && compare(old, entry) == 0);
     var others = keepsPlace ? parts : partsWithout(old);
     var stillNotAdded = old == null ? notAdded : notAddedWithout(old);
+    var traits = old == null ? byTrait : traitsWithout(old);
+    for (RuleTrait trait : RuleTrait.of(entry.rule())) {
+      traits = traits.plus(trait, traits.getOrDefault(trait, NO_ENTRIES).plus(entry, entry));
+    }
     return new RuleIndex(
         byKey.plus(hashed, entry),
         others.plus(part, others.getOrDefault(part, NO_ENTRIES).plus(entry, entry)),
         entry.state() == FlowState.ADDED
             ? stillNotAdded
-            : stillNotAdded.plus(entry.revision(), entry));
+            : stillNotAdded.plus(entry.revision(), entry),
+        traits);
   }
 
   @Override
@@ -219,13 +236,22 @@ public final class RuleIndex implements EntryTable<FlowKey, FlowEntry, RuleIndex
     FlowEntry old = byKey.get(hashed);
     return old == null
         ? this
-        : new RuleIndex(byKey.minus(hashed), partsWithout(old), notAddedWithout(old));
+        : new RuleIndex(
+            byKey.minus(hashed), partsWithout(old), notAddedWithout(old), traitsWithout(old));
   }
 
   private TreePMap<Part, TreePMap<FlowEntry, FlowEntry>> partsWithout(FlowEntry entry) {
     Part part = Part.of(entry);
     TreePMap<FlowEntry, FlowEntry> rest = parts.get(part).minus(entry);
     return rest.isEmpty() ? parts.minus(part) : parts.plus(part, rest);
+  }
+
+  private TreePMap<RuleTrait, TreePMap<FlowEntry, FlowEntry>> traitsWithout(FlowEntry entry) {
+    var traits = byTrait;
+    for (RuleTrait trait : RuleTrait.of(entry.rule())) {
+      traits = traits.plus(trait, traits.get(trait).minus(entry));
+    }
+    return traits;
   }
 
   private TreePMap<Long, FlowEntry> notAddedWithout(FlowEntry entry) {

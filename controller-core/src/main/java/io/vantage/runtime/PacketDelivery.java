@@ -11,6 +11,7 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
+import io.vantage.network.RuleTrait;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.PacketKind;
 import io.vantage.runtime.apps.Apps;
@@ -153,13 +154,8 @@ record PacketDelivery(
       return packet;
     }
     PacketFields fields = new PacketFields(packet);
-    return view
-        .flows(
-            packet.dpid(),
-            entry ->
-                entry.rule().actions().contains(new Action.Output(PortNumbers.CONTROLLER))
-                    && fields.meets(entry.rule().match()))
-        .stream()
+    return view.rules(packet.dpid()).having(RuleTrait.SENDS_TO_CONTROLLER).stream()
+        .filter(entry -> fields.meets(entry.rule().match()))
         .findFirst()
         .map(entry -> entry.rule().cookie())
         .filter(cookie -> cookie == PacketKind.COPY_COOKIE || cookie == PacketKind.REQUEST_COOKIE)

@@ -4,6 +4,7 @@ import static java.util.Comparator.comparingInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.model.DatapathId;
+import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FailureCause;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
@@ -49,6 +50,7 @@ class RuleIndexTest {
             .table(random.nextInt(3))
             .priority(random.nextInt(2))
             .match(match(random))
+            .actions(pick(random, List.of(new Action.ToGroup(1), new Action.Output(1))))
             .owner(pick(random, List.of("a", "b", "c")))
             .build();
     return new FlowEntry(
@@ -93,6 +95,16 @@ class RuleIndexTest {
       assertThat(index.size()).isEqualTo(model.size());
       assertSelects(index.inTable(1), model, entry -> entry.rule().table() == 1);
       assertSelects(index.ownedBy("b"), model, entry -> entry.rule().owner().equals("b"));
+      assertSelects(
+          index.ownedBy("b", 0, 0),
+          model,
+          entry -> entry.rule().owner().equals("b") && entry.rule().priority() == 0);
+      assertSelects(
+          index.having(RuleTrait.USES_GROUP),
+          model,
+          entry -> entry.rule().actions().contains(new Action.ToGroup(1)));
+      assertThat(index.sharesRulesWith(before, "b"))
+          .isIn(false, List.copyOf(index.ownedBy("b")).equals(List.copyOf(before.ownedBy("b"))));
       assertThat(List.copyOf(index.notAdded(10, 300)))
           .isEqualTo(
               model.values().stream()

@@ -54,9 +54,12 @@ public final class Fragments implements InternalApp {
   public void start(InternalContext context) {
     RuleReconciler.onLeader(context)
         .dependsOn(
-            Input.events(event ->
-                event instanceof NetworkEvent.FlowChanged changed
-                    && needsFragmentRule(changed.entry())))
+            Input.events((event, rules) -> {
+              if (event instanceof NetworkEvent.FlowChanged changed
+                  && needsFragmentRule(changed.entry())) {
+                rules.request(changed.entry().rule().dpid());
+              }
+            }))
         .setDesired((sw, topology) -> {
           if (context.network().flows(sw.id(), Fragments::needsFragmentRule).isEmpty()) {
             return DesiredRules.of(List.of());

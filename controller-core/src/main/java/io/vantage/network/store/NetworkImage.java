@@ -19,7 +19,6 @@ import io.vantage.network.StateKey;
 import io.vantage.network.SwitchMove;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
-import io.vantage.server.remote.Subscription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -17,6 +17,7 @@ import io.vantage.network.Composition;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.ReceiverChecks;
+import io.vantage.network.RuleTrait;
 import io.vantage.northbound.Switch;
 import io.vantage.runtime.flooding.PortLists;
 import io.vantage.southbound.Cookies;
@@ -236,11 +237,7 @@ public final class SwitchHandle implements Switch {
   private boolean mayBeReassembled(byte[] frame) {
     return frame.length > EthernetHeader.LENGTH + Fragmenter.MTU
         && !new PacketFields(0, 0, frame).meets(MatchField.TCP)
-        && !view.flows(
-                id(),
-                entry ->
-                    entry.rule().actions().stream().anyMatch(Action.Conntrack.class::isInstance))
-            .isEmpty();
+        && !view.rules(id()).having(RuleTrait.TRACKS_CONNECTIONS).isEmpty();
   }
 
   /**

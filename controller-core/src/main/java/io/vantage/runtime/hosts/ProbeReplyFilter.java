@@ -6,17 +6,18 @@ import io.vantage.model.layout.AppStage;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
-import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkView;
+import io.vantage.network.RuleIndex;
+import io.vantage.network.RuleTrait;
 import io.vantage.network.topology.Topology;
 import io.vantage.runtime.delivery.PacketRouter;
 import java.net.InetAddress;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether to believe a reply to one of the {@link HostProbes}. Thread-safe.
@@ -58,18 +59,18 @@ public record ProbeReplyFilter(NetworkView view, PacketRouter router) {
   /** Returns whether any owner's rule for the sender's port or MAC address would drop the reply. */
   private boolean isBlocked(PacketIn reply) {
     PacketFields fields = new PacketFields(reply);
-    Set<List<Object>> decided = new HashSet<>();
-    return view
-        .flows(
-            reply.dpid(),
-            entry -> entry.state() == FlowState.ADDED && fields.meets(entry.rule().match()))
-        .stream()
-        .map(FlowEntry::rule)
-        .filter(rule -> rule.table() <= Stage.FORWARDING.ordinal() || AppStage.isOwn(rule.table()))
-        .filter(rule -> decided.add(List.of(rule.owner(), rule.table())))
-        .anyMatch(rule ->
-            rule.drops()
-                && (rule.match().get(Field.IN_PORT).isPresent()
-                    || rule.match().get(Field.ETH_SRC).isPresent()));
+    RuleIndex rules = view.rules(reply.dpid());
+    Predicate<FlowEntry> applies =
+        entry -> entry.state() == FlowState.ADDED && fields.meets(entry.rule().match());
+    Set<RuleIndex.Part> suspects =
+        rules.having(RuleTrait.DROPS_BY_SENDER).stream()
+            .filter(applies)
+            .map(entry -> new RuleIndex.Part(entry.rule().table(), entry.rule().owner()))
+            .filter(
+                part -> part.table() <= Stage.FORWARDING.ordinal() || AppStage.isOwn(part.table()))
+            .collect(Collectors.toSet());
+    return suspects.stream()
+        .flatMap(part -> rules.select(part::equals).stream().filter(applies).limit(1))
+        .anyMatch(entry -> RuleTrait.dropsBySender(entry.rule()));
   }
 }

@@ -141,6 +141,11 @@ final class FlowLedger {
     return tables.all(view);
   }
 
+  /** Returns the entries that the switch should have for one stored rule. */
+  Stream<FlowEntry> desiredRulesFor(FlowKey stored) {
+    return tables.keysOf(view, stored).stream().flatMap(key -> desiredRule(key).stream());
+  }
+
   /** Marks all that a change of the stored entry with this key affects as pending. */
   void markChanged(DesiredKey stored) {
     if (stored instanceof FlowKey rule) {

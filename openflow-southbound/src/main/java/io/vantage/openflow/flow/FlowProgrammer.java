@@ -417,13 +417,12 @@ public final class FlowProgrammer {
    * includes rules whose refusal is not committed yet.
    */
   private void retryRefused() {
-    for (FlowEntry entry : ledger.desiredRules()) {
-      FlowKey key = entry.rule().key();
-      if ((entry.state() != FlowState.ADDED || outbox.contains(key))
-          && usesGroupOrMeter(ledger.asSentToSwitch(entry.rule()))) {
-        ledger.repair(key);
-      }
-    }
+    Stream.concat(
+            view.rules(dpid).notAdded().stream().map(entry -> entry.rule().key()), outbox.rules())
+        .flatMap(ledger::desiredRulesFor)
+        .filter(entry -> usesGroupOrMeter(ledger.asSentToSwitch(entry.rule())))
+        .toList()
+        .forEach(entry -> ledger.repair(entry.rule().key()));
   }
 
   private static FailureCause cause(SwitchError error) {

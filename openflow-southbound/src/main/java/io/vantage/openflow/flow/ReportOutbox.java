@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,6 +109,13 @@ final class ReportOutbox {
     return onSwitch instanceof FlowKey rule
         ? UserTables.storedKey(context.network().view(), rule)
         : onSwitch;
+  }
+
+  /** Returns the stored keys of the rules whose reports have not been committed yet. */
+  Stream<FlowKey> rules() {
+    return Stream.concat(waiting.keySet().stream(), held.keySet().stream())
+        .filter(FlowKey.class::isInstance)
+        .map(FlowKey.class::cast);
   }
 
   /** Returns whether a report for this key has not been committed yet. */

@@ -19,7 +19,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.names.Names;
 import io.vantage.network.topology.Topology;
-import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.OwnRules;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.AlarmApi.AlarmKind;
 import io.vantage.server.api.network.AlarmApi.AlarmResponse;
@@ -116,9 +116,7 @@ public record Alarms(
     return apps.local.runs(owner)
         || state.view().assignments().keySet().stream()
             .anyMatch(dpid ->
-                DesiredRules.rulesOn(state.view(), dpid, rule -> rule.owner().equals(owner))
-                    .findAny()
-                    .isPresent());
+                new OwnRules(state.view(), owner).on(dpid, _ -> true).findAny().isPresent());
   }
 
   private Stream<String> unreadableFacts() {
@@ -141,7 +139,7 @@ public record Alarms(
                             .filter(text -> !known.connected())));
     return Streams.concat(
         refusals(dpid).stream(),
-        DesiredRules.rulesOn(state.view(), dpid, ClosedSwitch::isClosedBy)
+        ClosedSwitch.rulesOn(state.view(), dpid)
             .map(rule ->
                 alarm(
                     Optional.of(dpid),
