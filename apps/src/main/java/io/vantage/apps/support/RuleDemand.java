@@ -1,8 +1,5 @@
 package io.vantage.apps.support;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Lists;
-import com.google.common.collect.Multiset;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -15,6 +12,7 @@ import io.vantage.northbound.InternalContext;
 import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.Recomputation;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
@@ -74,11 +72,10 @@ public final class RuleDemand implements Input {
     long hosts = topology.hosts().size();
     Set<ConnectPoint> crowded = new HashSet<>();
     if (hosts > MAX_HOSTS_PER_PORT && hosts <= maxRules) {
-      for (Multiset.Entry<ConnectPoint> port :
-          HashMultiset.create(Lists.transform(topology.hosts(), Host::location)).entrySet()) {
-        if (port.getCount() > MAX_HOSTS_PER_PORT) {
-          crowded.add(port.getElement());
-          hosts -= port.getCount();
+      for (Map.Entry<ConnectPoint, Integer> port : topology.hostCounts().entrySet()) {
+        if (port.getValue() > MAX_HOSTS_PER_PORT) {
+          crowded.add(port.getKey());
+          hosts -= port.getValue();
         }
       }
     }

@@ -8,13 +8,17 @@ import io.vantage.model.layout.Stage;
 import io.vantage.network.AppTables;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.NetworkView;
+import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,14 +37,33 @@ public final class NetworkNames {
   private final NetworkView view;
   private final Topology topology;
 
-  private NetworkNames(NetworkView view) {
+  private final Function<Topology, List<Host>> hosts;
+
+  private NetworkNames(NetworkView view, Function<Topology, List<Host>> hosts) {
+    this.hosts = hosts;
     this.view = view;
     this.topology = view.topology();
   }
 
   /** Returns the current names. This is cheap, because they are read only when they are needed. */
   public static Names of(NetworkView view) {
-    return new Names(kind -> new NetworkNames(view).read(kind));
+    return new Names(kind -> new NetworkNames(view, Topology::hosts).read(kind));
+  }
+
+  /** Returns the same names for some hosts. It reads only these, and the rivals for their names. */
+  public static Names of(NetworkView view, List<Host> some) {
+    Function<Topology, List<Host>> withRivals =
+        topology ->
+            some.size() >= topology.hosts().size()
+                ? topology.hosts()
+                : some.stream()
+                    .flatMap(host -> topology.hostsWith(host.mac()).stream())
+                    .flatMap(host -> host.addresses().stream())
+                    .distinct()
+                    .flatMap(address -> topology.hostsWith(address).stream())
+                    .sorted(Comparator.comparing(HostKey::of))
+                    .toList();
+    return new Names(kind -> new NetworkNames(view, withRivals).read(kind));
   }
 
   /**
@@ -83,8 +106,8 @@ public final class NetworkNames {
     DeclaredHost.all(view)
         .forEach(host -> names.put(host.currentMac(topology).toString(), host.name()));
     if (names.isEmpty()) {
-      topology
-          .hosts()
+      hosts
+          .apply(topology)
           .forEach(
               host -> guessedName(host).ifPresent(name -> names.put(host.mac().toString(), name)));
     }

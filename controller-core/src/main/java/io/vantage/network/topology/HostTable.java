@@ -1,6 +1,9 @@
 package io.vantage.network.topology;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Maps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
@@ -9,7 +12,9 @@ import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.RandomAccess;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -138,6 +143,15 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   @Override
   public Host get(int index) {
     return sorted.get().get(index);
+  }
+
+  @Override
+  public Iterator<Host> iterator() {
+    return Iterators.unmodifiableIterator(Iterables.concat(byKey.values()).iterator());
+  }
+
+  Map<ConnectPoint, Integer> countsByPort() {
+    return Maps.transformValues(byLocation, Set::size);
   }
 
   @Override

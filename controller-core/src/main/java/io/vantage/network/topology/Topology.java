@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -117,6 +118,15 @@ public record Topology(
   /** Returns the hosts that are known at this port. */
   public List<Host> hostsAt(ConnectPoint port) {
     return ((HostTable) hosts).at(port);
+  }
+
+  /**
+   * Returns the number of hosts at each port that has any, without visiting them.
+   *
+   * @hidden
+   */
+  public Map<ConnectPoint, Integer> hostCounts() {
+    return ((HostTable) hosts).countsByPort();
   }
 
   /** Returns whether any host sends frames with a VLAN tag, or gets one in its segment. */

@@ -13,6 +13,7 @@ import io.vantage.network.KnownLinks;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.names.Names;
+import io.vantage.network.names.NetworkNames;
 import io.vantage.network.names.UnknownNameException;
 import io.vantage.network.topology.Topology;
 import io.vantage.path.LinkMetrics;
@@ -22,6 +23,7 @@ import io.vantage.path.Paths;
 import io.vantage.path.WeightedPaths;
 import io.vantage.runtime.delivery.LinkLoads;
 import io.vantage.server.admin.HostFinder;
+import io.vantage.server.admin.PagedList;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
@@ -33,7 +35,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -129,14 +130,19 @@ record TopologyResource(
 
   @Override
   public List<HostResponse> listHosts(Optional<DatapathId> dpid) {
-    return Lists.transform(
-        state.topology().hosts().stream().filter(host -> isAt(dpid, host.location())).toList(),
-        namedHosts()::apply);
+    List<Host> all = state.topology().hosts();
+    return new PagedList<>(
+        List.of(
+            dpid.isEmpty()
+                ? all
+                : all.stream().filter(host -> isAt(dpid, host.location())).toList()),
+        this::named);
   }
 
-  private Function<Host, HostResponse> namedHosts() {
-    Names names = state.names();
-    return host -> HostResponse.of(host, names.of(Names.Kind.HOST, host.mac()));
+  private List<HostResponse> named(List<Host> some) {
+    Names names = NetworkNames.of(state.view(), some);
+    return Lists.transform(
+        some, host -> HostResponse.of(host, names.of(Names.Kind.HOST, host.mac())));
   }
 
   private static boolean isAt(Optional<DatapathId> dpid, ConnectPoint point) {
@@ -162,7 +168,7 @@ record TopologyResource(
       throw ApiException.badRequest(
           "vlan", "is required for this host. " + ApiException.listExisting(vlans));
     }
-    return namedHosts().apply(found.get(0));
+    return named(found).getFirst();
   }
 
   @Override
@@ -176,7 +182,7 @@ record TopologyResource(
             .map(link -> LinkResponse.of(link, /* up= */ true, metrics))
             .toList(),
         List.copyOf(topology.failedLinks()),
-        Lists.transform(List.copyOf(topology.hosts()), namedHosts()::apply));
+        named(List.copyOf(topology.hosts())));
   }
 
   @Override

@@ -25,7 +25,8 @@ public record AppOnReplica(
     @Description("Packets that skipped the app because it was too slow.")
         Optional<Long> skippedPackets,
     @Description("Events passed to the app.") Optional<Long> events,
-    @Description("Events dropped because the app's queue was full.") Optional<Long> missedEvents,
+    @Description("Events of which the app got only the net effect, because its queue was full.")
+        Optional<Long> missedEvents,
     @Description("Exceptions thrown by the app.") Optional<Long> failures,
     Optional<LastFailure> lastFailure,
     @Description("Calls that took longer than 100 ms.") Optional<Long> late,
