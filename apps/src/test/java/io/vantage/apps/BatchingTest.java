@@ -25,7 +25,8 @@ class BatchingTest {
   void shouldDeliverTheSamePacketsWithAnyBatching(int seed) {
     assertThat(deliveries(seed, cluster -> cluster.batchRandomly(new Random(seed))))
         .isNotEmpty()
-        .isEqualTo(deliveries(seed, _ -> {}));
+        // The delay of commits can decide a race, for example for an address, so both have one.
+        .isEqualTo(deliveries(seed, cluster -> cluster.commitSlowly(Duration.ofMillis(10))));
   }
 
   private static List<String> deliveries(int seed, Consumer<FakeCluster> setUp) {
