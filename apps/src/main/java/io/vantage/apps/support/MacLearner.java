@@ -87,9 +87,10 @@ public final class MacLearner {
     flushTask = new CoalescingTask(context, FLUSH_DELAY, this::flushAllRules);
     context.onEvent((partition, index, event) -> {
       // Switch events count too, because a disconnected switch leaves the spanning tree
-      // although its links stay.
+      // although its links stay. A snapshot may hide that a link was down meanwhile.
       if (event instanceof NetworkEvent.LinkChanged
           || event instanceof NetworkEvent.SwitchChanged
+          || event instanceof NetworkEvent.PartitionRestored
           || SharedPorts.isChangedBy(event)) {
         topologyVersion.incrementAndGet();
         flushTask.request();

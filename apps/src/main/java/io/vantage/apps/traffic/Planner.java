@@ -3,22 +3,12 @@ package io.vantage.apps.traffic;
 import io.vantage.apps.traffic.Estimator.Problem;
 import io.vantage.apps.traffic.FlowPlacement.Demand;
 import io.vantage.apps.traffic.Steering.Route;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
-import io.vantage.network.NetworkEvent;
-import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
-import io.vantage.northbound.CoalescingTask;
-import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.InternalContext;
-import io.vantage.northbound.RuleReconciler;
-import io.vantage.northbound.RuleSteps;
-import io.vantage.northbound.Step;
 import io.vantage.path.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,10 +18,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +34,9 @@ final class Planner {
   /** The masters report new flows at about the same time, and these are best placed together. */
   private static final Duration DELAY = Duration.ofMillis(200);
 
-  private final InternalContext context;
-  private final RuleReconciler reconciler;
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
+
+  private final AppContext context;
   private final AppMap<List<LargeFlow>> published;
   private final Estimator estimator;
   private final FlowPlacement placement;
@@ -56,16 +45,16 @@ final class Planner {
   /** What the routes were chosen for. It is empty until this replica has chosen any. */
   private Optional<Problem> solved = Optional.empty();
 
-  private boolean isPlacementDue = true;
-  private boolean hasFailed;
+  private boolean isScheduled;
+  private boolean isStepping;
+  private boolean hasRules;
 
   Planner(
       AppContext context,
       AppMap<List<LargeFlow>> published,
       Estimator estimator,
       FlowPlacement placement) {
-    this.context = InternalContext.of(context);
-    this.reconciler = RuleReconciler.onLeader(context);
+    this.context = context;
     this.published = published;
     this.estimator = estimator;
     this.placement = placement;
@@ -81,72 +70,66 @@ final class Planner {
         .toList();
   }
 
-  /** Starts to place the flows whenever they or the links change, and once in each period. */
-  void start(Duration period) {
-    CoalescingTask soon = new CoalescingTask(context, DELAY, this::requestPlacement);
-    soon.runOn(event ->
-        event instanceof NetworkEvent.LinkChanged
-            || event instanceof NetworkEvent.FlowChanged
-            || event instanceof NetworkEvent.SwitchChanged);
-    published.onChange((_, _) -> soon.request());
-    context.every(period, this::requestPlacement);
-    reconciler.setPlanner(this::plan);
+  void updateSoon() {
+    if (!isScheduled) {
+      isScheduled = true;
+      context.schedule(DELAY, this::update);
+    }
   }
 
-  private void requestPlacement() {
-    isPlacementDue = true;
+  void update() {
+    isScheduled = false;
     if (!context.leadsCluster()) {
       solved = Optional.empty();
       routes = Map.of();
-    } else if (solved.isEmpty() || !routes.isEmpty() || !flows().isEmpty()) {
-      reconciler.replan();
+      return;
     }
-  }
-
-  /** The reconciler asks again whenever a switch has confirmed its step. */
-  private RuleSteps plan(NetworkView image, Consumer<DatapathId> outdated) {
-    Steering rules = Steering.read(image, context.name());
-    if (isPlacementDue || solved.isEmpty()) {
-      isPlacementDue = false;
-      updateRoutes(flows(), rules);
+    List<LargeFlow> flows = flows();
+    if (solved.isEmpty() || hasRules || !routes.isEmpty() || !flows.isEmpty()) {
+      Steering rules = Steering.read(context);
+      hasRules = !rules.isEmpty();
+      try {
+        plan(flows, rules);
+      } finally {
+        var _ = context.asLeader().removeFlows(rules.unused(routes));
+        step(rules);
+      }
     }
-    List<FlowRule> next = rules.next(routes);
-    Set<FlowKey> unused = Set.copyOf(rules.unused(routes));
-    next.forEach(rule -> outdated.accept(rule.dpid()));
-    unused.forEach(key -> outdated.accept(key.dpid()));
-    return sw ->
-        Step.done(
-            DesiredRules.of(
-                Stream.concat(
-                        next.stream().filter(rule -> rule.dpid().equals(sw.id())),
-                        context.rulesIn(image).on(sw.id(), rule -> !unused.contains(rule.key())))
-                    .toList()));
   }
 
   /** If the placement throws an exception, no route remains, because an old one may be unsafe. */
-  private void updateRoutes(List<LargeFlow> flows, Steering rules) {
+  private void plan(List<LargeFlow> flows, Steering rules) {
     Problem problem = estimator.estimate(flows);
-    if (hasFailed || !solved.equals(Optional.of(problem))) {
-      hasFailed = false;
+    if (!solved.equals(Optional.of(problem))) {
       Map<Match, Route> before = routes;
-      solved = Optional.of(problem);
+      solved = Optional.empty();
       routes = Map.of();
-      try {
-        routes =
-            place(
-                flows,
-                problem,
-                flow ->
-                    Optional.ofNullable(before.get(flow.headers())).or(() -> rules.routeOf(flow)));
-      } catch (RuntimeException e) {
-        // The old rules must still go, so the app's failure is reported by a task of its own.
-        context.schedule(
-            Duration.ZERO,
-            () -> {
-              throw e;
-            });
-        hasFailed = true;
-      }
+      routes =
+          place(
+              flows,
+              problem,
+              flow ->
+                  Optional.ofNullable(before.get(flow.headers())).or(() -> rules.routeOf(flow)));
+      solved = Optional.of(problem);
+    }
+  }
+
+  private void step(Steering rules) {
+    List<FlowRule> next = isStepping || !context.leadsCluster() ? List.of() : rules.next(routes);
+    if (!next.isEmpty()) {
+      isStepping = true;
+      var _ =
+          context
+              .asLeader()
+              .addFlows(next)
+              .thenCompose(_ ->
+                  context.whenInstalled(next.stream().map(FlowRule::key).toList(), CONFIRM_TIMEOUT))
+              .whenComplete((_, error) -> {
+                isStepping = false;
+                if (error == null) { // Otherwise, the next update tries again.
+                  step(Steering.read(context));
+                }
+              });
     }
   }
 

@@ -13,6 +13,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.network.NetworkView;
 import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.Topology;
+import io.vantage.northbound.AppContext;
 import io.vantage.path.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,17 +52,22 @@ record Steering(
     }
   }
 
-  static Steering read(NetworkView view, String owner) {
+  static Steering read(AppContext context) {
+    NetworkView view = context.network().image();
     Topology topology = view.topology();
     Map<Match, Map<ConnectPoint, FlowEntry>> rules = new HashMap<>();
     for (DatapathId dpid : topology.switches().keySet()) {
-      for (FlowEntry entry : view.rules(dpid).ownedBy(owner)) {
+      for (FlowEntry entry : view.rules(dpid).ownedBy(context.name())) {
         rules
             .computeIfAbsent(LargeFlow.headersOf(entry.rule()), _ -> new HashMap<>())
             .put(LargeFlow.entranceOf(entry.rule()), entry);
       }
     }
     return new Steering(rules, topology, Suppliers.memoize(() -> ProtectedPorts.all(view)));
+  }
+
+  boolean isEmpty() {
+    return rules.isEmpty();
   }
 
   /** Follows the rules of a flow. The result is empty if they do not lead to an edge port. */

@@ -2,6 +2,7 @@ package io.vantage.apps.traffic;
 
 import io.vantage.annotation.PublicApi;
 import io.vantage.model.DatapathId;
+import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
@@ -81,11 +82,17 @@ public class TrafficEngineering implements App {
         });
     context.onPacketIn(detector::onSample);
     context.every(PERIOD, detector::poll);
-    planner.start(PERIOD);
+    context.every(PERIOD, planner::update);
+    bySwitch.onChange((_, _) -> planner.updateSoon());
+    context.onEvent((_, _, event) -> {
+      if (event instanceof NetworkEvent.LinkChanged
+          || event instanceof NetworkEvent.FlowChanged
+          || event instanceof NetworkEvent.SwitchChanged) {
+        planner.updateSoon();
+      }
+    });
     context.serve(
-        "GET",
-        "large-flows",
-        _ -> list(planner.flows(), Steering.read(context.network().image(), name), estimator));
+        "GET", "large-flows", _ -> list(planner.flows(), Steering.read(context), estimator));
   }
 
   private static List<Listed> list(List<LargeFlow> flows, Steering rules, Estimator estimator) {
