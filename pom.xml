@@ -54,7 +54,6 @@
     <commonmark.version>0.33.0</commonmark.version>
     <commons-math.version>3.6.1</commons-math.version>
     <jackson.version>3.3.1</jackson.version>
-    <javalin.version>7.3.0</javalin.version>
     <jgrapht.version>1.5.3</jgrapht.version>
     <pcollections.version>5.0.0</pcollections.version>
     <logback.version>1.6.10</logback.version>
@@ -325,21 +324,6 @@
           <exclusion>
             <groupId>org.apfloat</groupId>
             <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.javalin</groupId>
-        <artifactId>javalin</artifactId>
-        <version>${javalin.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>org.eclipse.jetty.ee10</groupId>
-            <artifactId>jetty-ee10-annotations</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>org.jetbrains</groupId>
-            <artifactId>annotations</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

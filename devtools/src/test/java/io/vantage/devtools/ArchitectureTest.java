@@ -253,7 +253,8 @@ class ArchitectureTest {
               "..server.admin..", "..server.backup..", "..server.apps..", "..server.switches..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("..server.rest..", "..server.http..", "io.javalin..");
+          .resideInAnyPackage(
+              "..server.rest..", "..server.http..", "io.netty.handler.codec.http..");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_MESSAGES_BETWEEN_REPLICAS_OUT_OF_RESOURCES =
@@ -271,7 +272,7 @@ class ArchitectureTest {
           .resideInAPackage("..server.api.schema..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("..server.rest..", "io.javalin..", "io.vantage.network..");
+          .resideInAnyPackage("..server.rest..", "io.netty..", "io.vantage.network..");
 
   @ArchTest
   static final ArchRule SHOULD_TYPE_EVERY_CALL_BETWEEN_REPLICAS =

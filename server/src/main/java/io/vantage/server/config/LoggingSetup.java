@@ -37,7 +37,7 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
   private static final String SCREEN_LINE = "%d{HH:mm:ss} %-5level %msg%n";
 
   private static final List<String> LIBRARIES =
-      List.of("io.atomix", "io.netty", "io.javalin", "org.eclipse.jetty", "org.opendaylight");
+      List.of("io.atomix", "io.netty", "org.opendaylight");
 
   private static final List<String> NOISY =
       List.of(

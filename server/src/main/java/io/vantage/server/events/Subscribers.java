@@ -3,7 +3,6 @@ package io.vantage.server.events;
 import static java.util.function.Predicate.not;
 
 import com.google.common.util.concurrent.MoreExecutors;
-import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
@@ -11,19 +10,15 @@ import io.vantage.concurrent.Async;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.events.EventApi;
 import io.vantage.server.api.events.EventType;
-import io.vantage.server.http.Authenticator;
 import io.vantage.server.http.ConcurrencyLimit;
-import io.vantage.server.http.HttpServer;
-import jakarta.servlet.ServletOutputStream;
-import java.io.IOException;
+import io.vantage.server.http.Exchange;
+import io.vantage.server.http.ResponseStream;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
@@ -35,7 +30,7 @@ import java.util.concurrent.locks.LockSupport;
  * Serves all subscribers of the event stream on one daemon thread.
  *
  * <p>That thread formats each event once, for all subscribers. One thread is enough because it
- * never waits for a socket: every {@link EventStream} uses the servlet's asynchronous output.
+ * never waits for a socket.
  */
 public final class Subscribers implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
@@ -92,7 +87,7 @@ public final class Subscribers implements AutoCloseable {
   }
 
   /** Returns the API for one request. It responds to that request with an endless stream. */
-  public EventApi serve(Context context) {
+  public EventApi serve(Exchange exchange) {
     return (types, partition, dpid, from, last) -> {
       Set<PartitionId> known = cluster.partitions().keySet();
       if (partition.isPresent() && !known.contains(partition.get())) {
@@ -108,19 +103,9 @@ public final class Subscribers implements AutoCloseable {
       Map<PartitionId, EventPosition> start = from.map(id -> parseId("from", id)).orElse(Map.of());
       Map<PartitionId, EventPosition> seen =
           last.filter(not(String::isEmpty)).map(id -> parseId("Last-Event-ID", id)).orElse(start);
-      ServletOutputStream out = outputOf(context);
-      context.future(
-          () -> open(context, out, new EventCursor(recent, filter, seen, limits.behind())));
+      open(exchange, new EventCursor(recent, filter, seen, limits.behind()));
       return InputStream.nullInputStream();
     };
-  }
-
-  private static ServletOutputStream outputOf(Context context) {
-    try {
-      return context.res().getOutputStream();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Returns the number of subscribers. */
@@ -148,27 +133,20 @@ public final class Subscribers implements AutoCloseable {
     }
   }
 
-  /** Starts a stream. The result completes when the stream ends. */
-  private synchronized CompletableFuture<Void> open(
-      Context context, ServletOutputStream out, EventCursor cursor) {
+  private synchronized void open(Exchange exchange, EventCursor cursor) {
     if (thread.isShutdown()) {
       throw ApiException.unavailable("the replica is stopping");
     }
-    // Only a write shows that a subscriber has left. Without these, a script that connects again
-    // and again would use up all permits between two regular heartbeats.
-    streams.forEach(EventStream::requestHeartbeat);
-    wakeUp();
-    Runnable release = permits.acquire(Authenticator.caller(context));
+    Runnable release = permits.acquire(exchange.caller());
+    ResponseStream out = exchange.beginEventStream();
+    out.setStallTimeout(limits.stall());
     EventStream stream = new EventStream(cursor, cluster, limits.heartbeat(), out, this::wakeUp);
     streams.add(stream);
-    stream.end.whenComplete((end, failure) -> {
+    out.onDisconnect(() -> {
       release.run();
       streams.remove(stream);
     });
-    HttpServer.beginEventStream(context);
-    HttpServer.setIdleTimeout(context, limits.stall());
-    out.setWriteListener(stream);
-    return stream.end;
+    wakeUp();
   }
 
   /** Makes the thread serve the streams soon. Many calls in a row cause only one pass. */

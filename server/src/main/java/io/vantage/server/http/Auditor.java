@@ -6,9 +6,8 @@ import com.google.common.base.Ascii;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
-import io.javalin.http.Context;
-import io.javalin.http.HandlerType;
-import io.javalin.http.HttpStatus;
+import com.google.common.net.InetAddresses;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.admin.AuditLog;
 import io.vantage.server.api.cluster.AccessApi.AuditEntry;
@@ -33,7 +32,7 @@ public final class Auditor {
 
   private final AuditLog log;
   private final ReplicaId local;
-  private final BiFunction<Context, byte[], byte[]> withoutSecrets;
+  private final BiFunction<Exchange, byte[], byte[]> withoutSecrets;
 
   /** The captures that were recorded lately, each as the name of the token and the switch. */
   private final Cache<String, Boolean> captures =
@@ -48,27 +47,24 @@ public final class Auditor {
    * @param withoutSecrets returns what may be recorded of a request's body
    */
   public Auditor(
-      AuditLog log, ReplicaId local, BiFunction<Context, byte[], byte[]> withoutSecrets) {
+      AuditLog log, ReplicaId local, BiFunction<Exchange, byte[], byte[]> withoutSecrets) {
     this.withoutSecrets = withoutSecrets;
     this.log = log;
     this.local = local;
   }
 
-  /**
-   * Returns a function that records the request, given its status. The request is read now, because
-   * the client may have disconnected by then.
-   */
-  public IntConsumer begin(Context context, byte[] body) {
-    Optional<Token> caller = Authenticator.caller(context);
-    IntConsumer entry = entryOf(context, caller, body);
-    if (!context.path().endsWith("/capture")) {
+  /** Returns a function that records the request, given its status. */
+  public IntConsumer begin(Exchange exchange, byte[] body) {
+    Optional<Token> caller = exchange.caller();
+    IntConsumer entry = entryOf(exchange, caller, body);
+    if (!exchange.path().endsWith("/capture")) {
       return entry;
     }
     // A capture asks many times a second, so one entry a minute stands for its later requests.
-    String capture = caller.map(Token::name) + " " + context.queryParam("dpid");
-    boolean continues = context.queryParam("after") != null;
+    String capture = caller.map(Token::name) + " " + exchange.query("dpid");
+    boolean continues = exchange.query("after").isPresent();
     return status -> {
-      if (status != HttpStatus.OK.getCode()
+      if (status != HttpResponseStatus.OK.code()
           || captures.asMap().putIfAbsent(capture, true) == null
           || !continues) {
         entry.accept(status);
@@ -76,16 +72,14 @@ public final class Auditor {
     };
   }
 
-  private IntConsumer entryOf(Context context, Optional<Token> caller, byte[] body) {
-    String from = context.req().getRemoteAddr();
-    String method = context.method().name();
-    String query = context.queryString() == null ? "" : "?" + context.queryString();
+  private IntConsumer entryOf(Exchange exchange, Optional<Token> caller, byte[] body) {
+    String from = InetAddresses.toAddrString(exchange.connection.remote.getAddress());
+    String method = exchange.method();
     String path =
-        Ascii.truncate(context.path() + query, QUOTED_BYTES / (caller.isPresent() ? 1 : 10), "...");
+        Ascii.truncate(exchange.target(), QUOTED_BYTES / (caller.isPresent() ? 1 : 10), "...");
     Optional<String> quoted =
         quote(
-            String.valueOf(context.contentType()),
-            body.length == 0 ? body : withoutSecrets.apply(context, body));
+            exchange.contentType(), body.length == 0 ? body : withoutSecrets.apply(exchange, body));
     return status ->
         log.append(
             new AuditEntry(
@@ -101,11 +95,12 @@ public final class Auditor {
   }
 
   /** Records a refused request, unless it is a read without a token. */
-  public void refused(Context context, int status) {
+  public void refused(Exchange exchange, int status) {
     boolean notable =
-        context.method() != HandlerType.GET || context.header(Authenticator.AUTHORIZATION) != null;
+        !exchange.method().equals("GET")
+            || exchange.header(Authenticator.AUTHORIZATION).isPresent();
     if (notable && mayRecordRefusal()) {
-      begin(context, new byte[0]).accept(status);
+      entryOf(exchange, exchange.caller(), new byte[0]).accept(status);
     }
   }
 

@@ -1,10 +1,6 @@
 package io.vantage.server.http;
 
-import com.google.common.base.Strings;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
-import io.javalin.http.HttpStatus;
-import io.javalin.security.RouteRole;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.server.api.ApiException;
@@ -19,13 +15,11 @@ import java.util.function.IntConsumer;
 
 /**
  * Authenticates and authorizes requests. A request needs a bearer token (RFC 6750) with at least
- * the role that its route requires. A route that declares no role is restricted to administrators.
- * This class is thread-safe.
+ * the role that its route requires. This class is thread-safe.
  */
 public final class Authenticator {
   static final String AUTHORIZATION = "Authorization";
   private static final String SCHEME = "Bearer ";
-  private static final String CALLER = Authenticator.class.getName();
 
   /** After this time without a leader, a token may have been revoked without our knowledge. */
   private static final Duration MAX_TOKEN_AGE = Duration.ofSeconds(5);
@@ -34,8 +28,7 @@ public final class Authenticator {
    * The lowest role that may use a route. The other components are those of {@link
    * io.vantage.server.api.schema.Route}.
    */
-  public record MinimumRole(Role role, boolean installsCode, boolean monitorsOutages)
-      implements RouteRole {
+  public record MinimumRole(Role role, boolean installsCode, boolean monitorsOutages) {
     public MinimumRole(Role role) {
       this(role, false, false);
     }
@@ -55,63 +48,34 @@ public final class Authenticator {
     return tokens;
   }
 
-  public void register(RoutesConfig routes) {
-    routes.beforeMatched(context -> authorize(context, minimumRole(context)));
-    routes.after(context -> {
-      // Close the connection. Otherwise, a client without a token could queue many requests on
-      // it (HTTP pipelining), and keep the server busy for minutes.
-      if (caller(context).isEmpty()) {
-        context.header("Connection", "close");
-      }
-    });
-    routes.wsBeforeUpgrade(context -> {
-      authorize(context, new MinimumRole(Role.OPERATOR));
-      audit.begin(context, new byte[0]).accept(HttpStatus.SWITCHING_PROTOCOLS.getCode());
-    });
-  }
-
-  private static MinimumRole minimumRole(Context context) {
-    return context.routeRoles().stream()
-        .map(MinimumRole.class::cast)
-        .findFirst()
-        .orElse(new MinimumRole(Role.ADMINISTRATOR));
-  }
-
-  /**
-   * Returns the token that authenticated a request. The result is empty if the request has no valid
-   * token or needs none.
-   */
-  public static Optional<Token> caller(Context context) {
-    return Optional.ofNullable(context.attribute(CALLER));
-  }
-
   /**
    * Runs an action for a request whose bearer token comes from a login link, and records the
    * request in the audit log.
    */
-  public <T> T withLoginLink(Context context, Function<Token, T> action) {
+  public <T> T withLoginLink(Exchange exchange, Function<Token, T> action) {
     try {
-      Token link = authenticate(context);
+      Token link = authenticate(exchange);
       if (link.kind() != TokenKind.LINK) {
         throw ApiException.unauthorized("the token does not come from a login link");
       }
-      IntConsumer auditEntry = audit.begin(context, new byte[0]);
+      IntConsumer auditEntry = audit.begin(exchange, new byte[0]);
       T result = action.apply(link);
-      auditEntry.accept(HttpStatus.OK.getCode());
+      auditEntry.accept(HttpResponseStatus.OK.code());
       return result;
     } catch (ApiException error) {
-      audit.refused(context, error.status());
+      audit.refused(exchange, error.status());
       throw error;
     }
   }
 
-  private void authorize(Context context, MinimumRole route) {
+  /** Refuses a request whose token does not have the role that its route requires. */
+  public void authorize(Exchange exchange, MinimumRole route) {
     Role minimumRole = route.role;
     if (minimumRole == Role.ANYONE) {
       return;
     }
     try {
-      Token token = authenticate(context);
+      Token token = authenticate(exchange);
       if (token.kind() == TokenKind.LINK) {
         throw ApiException.unauthorized(
             "this token is part of a login link. Open the link in a browser");
@@ -127,11 +91,10 @@ public final class Authenticator {
             "%s has no leader, so it cannot know whether this token was revoked. Use another replica, or the administrator's token"
                 .formatted(cluster.local()));
       }
-      DirectConnector.clientOf(context)
-          .admit(
-              token.name(), () -> tokens.find(token.hash()).isPresent() && isTrusted(token, route));
+      exchange.connection.admit(
+          token.name(), () -> tokens.find(token.hash()).isPresent() && isTrusted(token, route));
     } catch (ApiException error) {
-      audit.refused(context, error.status());
+      audit.refused(exchange, error.status());
       throw error;
     }
   }
@@ -161,15 +124,15 @@ public final class Authenticator {
         || token.kind() == TokenKind.SUDO;
   }
 
-  /** Validates the token of a request, and stores it as the {@link #caller} of the request. */
-  private Token authenticate(Context context) {
-    String header = Strings.nullToEmpty(context.header(AUTHORIZATION));
+  /** Validates the token of a request, and stores it as the caller of the request. */
+  private Token authenticate(Exchange exchange) {
+    String header = exchange.header(AUTHORIZATION).orElse("");
     if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       throw ApiException.unauthorized(
           "this needs the header 'Authorization: Bearer TOKEN'. 'vantage token' prints a token");
     }
     Token token = require(tokens.find(Tokens.hash(header.substring(SCHEME.length()).strip())));
-    context.attribute(CALLER, token);
+    exchange.setCaller(token);
     return token;
   }
 

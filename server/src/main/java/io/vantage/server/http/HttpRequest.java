@@ -1,6 +1,5 @@
 package io.vantage.server.http;
 
-import io.javalin.http.Context;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.api.schema.Route;
@@ -16,7 +15,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A request whose body has arrived completely. */
-public record HttpRequest(Context context, byte[] bytes, Route route) implements Operation.Request {
+public record HttpRequest(Exchange exchange, byte[] bytes, Route route)
+    implements Operation.Request {
   /**
    * Limits a parsed body to about 50 MB of memory, because each JSON token takes up to 50 bytes.
    * The limit is high enough for a request with 10,000 rules.
@@ -35,15 +35,15 @@ public record HttpRequest(Context context, byte[] bytes, Route route) implements
 
   @Override
   public Set<String> queryNames() {
-    return context.queryParamMap().keySet();
+    return exchange.query().keySet();
   }
 
   @Override
   public List<String> values(Operation.In in, String name) {
     return switch (in) {
-      case PATH -> List.of(context.pathParam(name));
-      case QUERY -> context.queryParams(name);
-      case HEADER -> Optional.ofNullable(context.header(name)).stream().toList();
+      case PATH -> List.of(exchange.pathParameters().get(name));
+      case QUERY -> exchange.query().getOrDefault(name, List.of());
+      case HEADER -> exchange.header(name).stream().toList();
     };
   }
 
@@ -54,7 +54,7 @@ public record HttpRequest(Context context, byte[] bytes, Route route) implements
 
   @Override
   public byte[] rawBody() {
-    String type = String.valueOf(context.contentType());
+    String type = exchange.contentType();
     if (bytes.length > 0 && Stream.of(route.consumes()).noneMatch(type::startsWith)) {
       throw new ApiException(415, "Content-Type must be " + String.join(" or ", route.consumes()));
     }

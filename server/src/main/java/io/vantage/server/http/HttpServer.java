@@ -1,67 +1,78 @@
 package io.vantage.server.http;
 
-import static java.util.function.Predicate.not;
-
-import com.google.common.base.Ascii;
-import com.google.common.base.Throwables;
-import com.google.common.collect.Iterables;
-import com.google.common.net.InetAddresses;
-import io.javalin.Javalin;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
-import io.javalin.http.HttpResponseException;
-import io.javalin.http.HttpStatus;
-import io.javalin.router.InternalRouter;
-import io.vantage.model.InvalidFieldException;
-import io.vantage.model.Spelling;
-import io.vantage.network.CommandRejectedException;
-import io.vantage.network.names.UnknownNameException;
+import com.google.common.util.concurrent.MoreExecutors;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.ssl.OptionalSslHandler;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.vantage.cluster.tls.Tls;
+import io.vantage.concurrent.SharedLimit;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.Json;
-import io.vantage.server.api.ProblemDetails;
-import io.vantage.server.api.schema.Operation;
-import io.vantage.server.api.schema.Route;
-import io.vantage.server.api.schema.TooManyErrorsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.eclipse.jetty.server.Handler;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
-/** An HTTP server that responds with JSON. It reports errors as problem documents (RFC 9457). */
+/**
+ * An HTTP/1.1 server on Netty's codec. Event loops move the bytes, and worker threads run the
+ * handlers, which may block.
+ */
 public final class HttpServer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
-
   /**
-   * The maximum number of threads. Each request that waits for the cluster occupies one thread (see
-   * {@link Router#MAX_WAITING}). Further requests are queued.
+   * The maximum number of workers. Each request that waits for the cluster occupies one (see {@link
+   * Router#MAX_WAITING}). Further requests are queued, at most one for each connection.
    */
-  private static final int MAX_THREADS = Router.MAX_WAITING + Router.MAX_READING + 16;
+  private static final int MAX_WORKERS = Router.MAX_WAITING + Router.MAX_READING + 16;
 
-  private static final int MIN_THREADS = 4;
+  /** The limit of the request line, and that of all headers together. */
+  private static final int MAX_HEAD_BYTES = 8 << 10;
 
-  private final Javalin server;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+  private final EventLoopGroup loops =
+      new MultiThreadIoEventLoopGroup(
+          Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4),
+          new DefaultThreadFactory("http-net", /* daemon= */ true),
+          NioIoHandler.newFactory());
+  private final ExecutorService workers = newWorkers();
+  private final Connection.Limits connections = new Connection.Limits();
+  private final SharedLimit requestMemory = newMemoryLimit();
+  private final ResponseSender responses = new ResponseSender(newMemoryLimit(), workers);
+  private final Routes routes = new Routes();
+  private final SourceCheck sources;
+  private final Channel listener;
 
   /**
    * Creates the server and starts listening.
    *
    * @param isOwnName returns whether a lower-case host name is a name of this server
    * @param isTrustedOrigin returns whether web pages from another origin may send requests (CORS)
-   * @param tls the TLS settings. Without TLS, other machines may request only {@code /health}.
-   * @param routes registers the handlers
+   * @param tls if present, the port accepts HTTPS as well as HTTP. Without TLS, other machines may
+   *     request only {@code /health}.
+   * @param handlers registers the handlers
    * @throws UncheckedIOException if the address cannot be bound
    */
   public HttpServer(
@@ -69,184 +80,120 @@ public final class HttpServer implements AutoCloseable {
       int port,
       Predicate<String> isOwnName,
       Predicate<String> isTrustedOrigin,
-      Optional<SslContextFactory.Server> tls,
-      Consumer<RoutesConfig> routes) {
-    QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
-    threads.setName("http");
-    threads.setDaemon(true);
-    server =
-        Javalin.create(config -> {
-          config.startup.showJavalinBanner = false;
-          config.startup.startupWatcherEnabled = false;
-          config.startup.showOldJavalinVersionWarning = false;
-          config.jetty.threadPool = threads;
-          // Javalin adds Jetty's statistics to every request, but nothing reads them.
-          config.jetty.modifyServer(jetty -> jetty.setHandler((Handler) null));
-          config.jetty.addConnector(
-              (jetty, http) -> new DirectConnector(jetty, http, bind, port, tls));
-          config.http.prefer405over404 = true;
-          config.router.ignoreTrailingSlashes = true;
-          config.routes.before(context -> checkSource(context, isOwnName, isTrustedOrigin));
-          config.routes.wsBeforeUpgrade(
-              context -> checkSource(context, isOwnName, isTrustedOrigin));
-          routes.accept(config.routes);
-          config.routes.after(new Transfers()::send);
-          config.routes.exception(Exception.class, (e, context) -> fail(context, e));
-          config.routes.exception(
-              HttpResponseException.class,
-              (e, context) ->
-                  fail(context, noRouteError(e, context, config.unsafe.internalRouter)));
-        });
-    try {
-      server.start();
-    } catch (RuntimeException e) {
-      server.stop();
-      List<Throwable> causes = Throwables.getCausalChain(e);
-      Throwable reason = Iterables.tryFind(causes, BindException.class::isInstance).or(e);
-      String what = "cannot listen for HTTP at " + bind + ":" + port + ": " + reason.getMessage();
-      throw new UncheckedIOException(what, new IOException(what, e));
+      Optional<Supplier<SslContext>> tls,
+      Consumer<Routes> handlers) {
+    this.sources = new SourceCheck(isOwnName, isTrustedOrigin);
+    handlers.accept(routes);
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loops)
+            .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.SO_BACKLOG, Connection.MAX_CONNECTIONS)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    accept(channel, tls);
+                  }
+                })
+            .bind(bind, port)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      close();
+      String what = "cannot listen for HTTP at %s:%d: %s".formatted(bind, port, reasonOf(bound));
+      throw new UncheckedIOException(what, new IOException(what, bound.cause()));
     }
+    this.listener = bound.channel();
+  }
+
+  private static String reasonOf(ChannelFuture bound) {
+    return Optional.ofNullable(bound.cause().getMessage()).orElse("the host name is unknown");
+  }
+
+  private static SharedLimit newMemoryLimit() {
+    return SharedLimit.ofBytes(Runtime.getRuntime().maxMemory() / 8);
   }
 
   /**
-   * Rejects unencrypted requests from other machines, and requests from web pages of other origins.
-   * The host name is checked too, because another website can make its own name resolve to this
-   * address (DNS rebinding).
+   * Returns a pool that starts a thread only if none is idle, and queues only if all are busy. The
+   * pools of {@link java.util.concurrent.Executors} do only one of these.
    */
-  private static void checkSource(
-      Context context, Predicate<String> isOwnName, Predicate<String> isTrustedOrigin) {
-    if (context.path().equals("/health")) {
-      return;
-    }
-    String name = Ascii.toLowerCase(context.req().getServerName());
-    String origin = context.header("Origin");
-    if (!context.req().isSecure() && !DirectConnector.clientOf(context).isLoopback()) {
-      throw ApiException.forbidden("other machines must use HTTPS");
-    } else if (!InetAddresses.isUriInetAddress(name)
-        && !name.equals("localhost")
-        && !isOwnName.test(name)) {
-      throw ApiException.forbidden(
-          "the host name " + name + " is neither a replica's nor in http.names");
-    } else if (context.path().equals(Operation.PREFIX + "proof")) {
-      context.header("Access-Control-Allow-Origin", "*"); // The pages of other replicas ask for it.
-    } else if (origin != null && isTrustedOrigin.test(origin)) {
-      context.header("Access-Control-Allow-Origin", origin);
-    } else if (origin != null && !origin.replaceFirst("^https?://", "").equals(context.host())) {
-      throw ApiException.forbidden("pages of other origins may not send requests");
-    }
+  private static ExecutorService newWorkers() {
+    LinkedTransferQueue<Runnable> queue =
+        new LinkedTransferQueue<>() {
+          @Override
+          public boolean offer(Runnable task) {
+            return tryTransfer(task);
+          }
+        };
+    return new ThreadPoolExecutor(
+        1,
+        MAX_WORKERS,
+        1,
+        TimeUnit.MINUTES,
+        queue,
+        new DefaultThreadFactory("http", /* daemon= */ true),
+        (task, _) -> queue.put(task));
   }
 
-  /** Converts the failure of a request to the error that is sent to the client. */
-  private static ApiException toApiException(Throwable failure, Context context) {
-    if (failure instanceof ApiException known) {
-      return known;
-    } else if (failure instanceof CompletionException) {
-      return toApiException(failure.getCause(), context);
-    } else if (failure instanceof InvalidFieldException invalid) {
-      return ApiException.badRequest(invalid.field(), invalid.getMessage());
-    } else if (failure instanceof UnknownNameException unknown) {
-      return ApiException.notFound(unknown.getMessage());
-    } else if (failure instanceof TooManyErrorsException many) {
-      return ApiException.badRequest(many.errors);
+  private void accept(SocketChannel channel, Optional<Supplier<SslContext>> tls) {
+    Connection connection = new Connection(channel, connections);
+    channel.pipeline().addLast(connection);
+    tls.ifPresent(current -> channel.pipeline().addLast(new OptionalSslHandler(current.get())));
+    HttpDecoderConfig limits =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(MAX_HEAD_BYTES)
+            .setMaxHeaderSize(MAX_HEAD_BYTES)
+            .setMaxChunkSize(Integer.MAX_VALUE);
+    channel
+        .pipeline()
+        .addLast(
+            new HttpRequestDecoder(limits),
+            new HttpResponseEncoder(),
+            new RequestReader(connection, requestMemory, workers, this::serve));
+  }
+
+  private void serve(Exchange exchange) {
+    var _ =
+        CompletableFuture.completedFuture(exchange)
+            .thenCompose(this::handle)
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                Problems.respond(exchange, failure);
+              }
+              responses.send(exchange);
+            });
+  }
+
+  private CompletableFuture<Void> handle(Exchange exchange) {
+    if (exchange.head.decoderResult().cause() instanceof Throwable cause) {
+      throw unreadable(cause);
     }
-    LOG.error("{} {} failed", context.method(), context.path(), failure);
-    return new ApiException(500, "internal error. See this replica's log");
+    sources.check(exchange);
+    return routes.serve(exchange);
   }
 
-  /**
-   * Returns the error for a request that matches no route. The message suggests valid paths or
-   * methods.
-   */
-  private static ApiException noRouteError(
-      HttpResponseException e, Context context, InternalRouter router) {
-    if (e.getStatus() == 404) {
-      return ApiException.notFound(
-          "no such resource: %s %s. %s"
-              .formatted(context.method(), context.path(), suggestPath(context.path(), router)));
-    }
-    String methods = e.getDetails().get("availableMethods");
-    String detail =
-        methods == null
-            ? String.valueOf(e.getMessage())
-            : "%s is not possible at %s. Possible: %s"
-                .formatted(context.method(), context.path(), methods);
-    return new ApiException(e.getStatus(), detail);
+  private static ApiException unreadable(Throwable cause) {
+    String limit = " may have at most " + MAX_HEAD_BYTES + " bytes";
+    return switch (cause) {
+      case TooLongHttpLineException _ -> new ApiException(414, "the request line" + limit);
+      case TooLongHttpHeaderException _ -> new ApiException(431, "the headers" + limit);
+      default -> new ApiException(400, "the request is not valid HTTP: " + Tls.reason(cause));
+    };
   }
 
-  /** Suggests the most similar path, or else lists all paths without parameters. */
-  private static String suggestPath(String path, InternalRouter router) {
-    if (withoutPrefix(path).isEmpty()) {
-      return Operation.PREFIX + "docs describes all";
-    }
-    Map<String, String> known = new TreeMap<>();
-    router.allHttpHandlers().stream()
-        .map(each -> each.endpoint)
-        .filter(each -> each.method.isHttpMethod() && !each.path.contains("/devices"))
-        .forEach(each -> known.put(withoutPrefix(each.path), each.path));
-    return Spelling.closest(withoutPrefix(path), known.keySet())
-        .map(similar -> "Did you mean " + known.get(similar) + "?")
-        .orElseGet(() ->
-            known.values().stream()
-                .filter(each -> !each.contains("{"))
-                .collect(Collectors.joining(", ", "Known: ", "")));
-  }
-
-  private static String withoutPrefix(String path) {
-    return path.replaceFirst("^(" + Operation.PREFIX + "|/)", "");
-  }
-
-  /**
-   * Returns the port that the server listens on. If port 0 was requested, this is the port that the
-   * system chose.
-   */
+  /** Returns the bound port, also if port 0 was requested. */
   public int port() {
-    return server.port();
+    return ((InetSocketAddress) listener.localAddress()).getPort();
   }
 
-  /** Returns the server's address, if a request has come from the same machine. */
-  public static Optional<InetSocketAddress> loopbackAddress(Context context) {
-    return Optional.of(DirectConnector.clientOf(context))
-        .filter(DirectConnector.Client::isLoopback)
-        .map(DirectConnector.Client::local);
-  }
-
-  /**
-   * Sets the headers for server-sent events, so that caches and proxies do not buffer the stream.
-   */
-  public static void beginEventStream(Context context) {
-    context.contentType(Route.EVENT_STREAM);
-    context.header("Cache-Control", "no-store");
-    context.header("X-Accel-Buffering", "no");
-  }
-
-  /** Sets the time after which the connection of a request is closed if no data passes. */
-  public static void setIdleTimeout(Context context, Duration timeout) {
-    DirectConnector.clientOf(context).setIdleTimeout(timeout.toMillis());
-  }
-
-  /** Responds to a failed request with a problem document. */
-  static void fail(Context context, Throwable failure) {
-    ApiException error =
-        failure instanceof CommandRejectedException
-            ? ApiException.conflict(failure.getMessage())
-            : toApiException(failure, context);
-    int status = error.status();
-    if (status == ApiException.UNAUTHORIZED) {
-      context.header("WWW-Authenticate", "Bearer realm=\"vantage\"");
-    }
-    ProblemDetails problem =
-        new ProblemDetails(
-            "about:blank",
-            HttpStatus.forStatus(status).getMessage(),
-            status,
-            error.getMessage(),
-            context.path(),
-            Optional.of(error.errors()).filter(not(List::isEmpty)));
-    context.status(status).contentType("application/problem+json").result(Json.write(problem));
-  }
-
+  /** Closes all connections, and interrupts the handlers that do not end within a second. */
   @Override
   public void close() {
-    server.stop();
+    loops
+        .shutdownGracefully(0, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(STOP_TIMEOUT.toMillis());
+    MoreExecutors.shutdownAndAwaitTermination(workers, STOP_TIMEOUT);
   }
 }

@@ -1,39 +1,30 @@
 package io.vantage.server.http;
 
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.server.security.Identity;
-import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 
 /** Gives the HTTP server the replica's certificate, and a renewed one without a restart. */
 public final class Https {
   private Https() {}
 
-  public static SslContextFactory.Server context(Identity identity) {
-    SslContextFactory.Server factory = new SslContextFactory.Server();
-    use(identity.keys(), factory);
-    identity.onChange(keys -> {
-      try {
-        factory.reload(same -> use(keys, same));
-      } catch (Exception e) {
-        throw new IllegalStateException("HTTPS cannot use the new certificate", e);
-      }
-    });
-    return factory;
+  /** Returns the TLS settings for the next connection. */
+  public static Supplier<SslContext> contexts(Identity identity) {
+    AtomicReference<SslContext> current = new AtomicReference<>(contextFor(identity.keys()));
+    identity.onChange(keys -> current.set(contextFor(keys)));
+    return current::get;
   }
 
-  private static void use(Identity.Keys keys, SslContextFactory factory) {
+  private static SslContext contextFor(Identity.Keys keys) {
     try {
-      KeyStore store = KeyStore.getInstance(Tls.IN_MEMORY);
-      store.load(null, null);
-      store.setKeyEntry(
-          "replica", keys.key(), new char[0], keys.chain().toArray(X509Certificate[]::new));
-      factory.setKeyStore(store);
-      factory.setKeyStorePassword("");
-    } catch (GeneralSecurityException | IOException e) {
+      return SslContextBuilder.forServer(keys.key(), keys.chain())
+          .keyStoreType(Tls.IN_MEMORY)
+          .build();
+    } catch (SSLException e) {
       throw new IllegalStateException("HTTPS cannot use the certificate", e);
     }
   }

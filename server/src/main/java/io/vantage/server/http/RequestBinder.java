@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
-import io.javalin.http.HandlerType;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.ProblemDetails;
@@ -18,6 +15,7 @@ import io.vantage.server.api.schema.Document;
 import io.vantage.server.api.schema.FieldError;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.api.schema.RawResponse;
+import io.vantage.server.api.schema.Role;
 import io.vantage.server.api.schema.Route;
 import io.vantage.server.api.schema.Tagged;
 import java.io.ByteArrayInputStream;
@@ -46,60 +44,68 @@ public final class RequestBinder {
           int offset) {}
 
   final Operation operation;
-  private final Function<Context, ?> resource;
+  private final Function<Exchange, ?> resource;
 
   /**
    * Creates the binder of an operation.
    *
    * @param resource returns the object that implements the operation for a request
    */
-  RequestBinder(Operation operation, Function<Context, ?> resource) {
+  RequestBinder(Operation operation, Function<Exchange, ?> resource) {
     this.operation = operation;
     this.resource = resource;
     operation.list().ifPresent(name -> operation.with(Page.class));
   }
 
   /** Serves an API without authentication and limits, as a tool on the local machine may. */
-  public static <T> void serveAll(RoutesConfig routes, Class<T> api, T resource) {
+  public static <T> void serveAll(Routes routes, Class<T> api, T resource) {
     for (Operation operation :
         new Document("", "", Json.TYPES, ProblemDetails.class).add("", api)) {
-      RequestBinder binder = new RequestBinder(operation, context -> resource);
-      routes.addHttpHandler(
-          HandlerType.findOrCreate(operation.method),
+      RequestBinder binder = new RequestBinder(operation, _ -> resource);
+      routes.addAsync(
+          operation.method,
           operation.path,
-          context ->
-              binder.call(context, binder.bind(context, context.bodyAsBytes(), Aliases.NONE)));
+          new Authenticator.MinimumRole(Role.ANYONE),
+          exchange ->
+              exchange
+                  .receiveBody(operation.route.maxBytes())
+                  .thenAccept(body -> {
+                    try {
+                      binder.call(exchange, binder.bind(exchange, body, Aliases.NONE));
+                    } catch (Exception e) {
+                      Problems.respond(exchange, e);
+                    }
+                  }));
     }
   }
 
   /** Returns the arguments in a request. Fails with a list of all errors if it is invalid. */
-  Object[] bind(Context context, byte[] body, Aliases aliases) {
+  Object[] bind(Exchange exchange, byte[] body, Aliases aliases) {
     List<FieldError> errors = new ArrayList<>();
     Object[] arguments =
-        operation.read(new HttpRequest(context, body, operation.route), aliases, errors);
+        operation.read(new HttpRequest(exchange, body, operation.route), aliases, errors);
     ApiException.check(errors);
     return arguments;
   }
 
   /** Calls the operation and sets the response. An event stream writes its own response. */
-  void call(Context context, Object[] arguments) throws Exception {
-    Object result = operation.call(resource.apply(context), arguments);
+  void call(Exchange exchange, Object[] arguments) throws Exception {
+    Object result = operation.call(resource.apply(exchange), arguments);
     if (result instanceof Tagged<?> tagged) {
-      context.header("ETag", tagged.tag());
+      exchange.setHeader("ETag", tagged.tag());
       result = tagged.value();
     }
     if (result instanceof RawResponse raw) {
-      context.contentType(raw.mediaType()).result(raw.bytes());
+      exchange.respond(raw.mediaType(), raw.bytes());
     } else if (result instanceof Collection<?> all) {
       Page page = Iterables.getOnlyElement(Iterables.filter(Arrays.asList(arguments), Page.class));
       int from = Math.min(page.offset, all.size());
       int count = Math.min(page.limit.orElse(Integer.MAX_VALUE), all.size() - from);
       List<?> items =
           (all instanceof List<?> list ? list : List.copyOf(all)).subList(from, from + count);
-      context.contentType(Route.JSON);
-      Transfers.stream(context, lazyList(items, all.size()), (long) all.size() * ITEM_BYTES);
+      exchange.respond(Route.JSON, lazyList(items, all.size()), (long) all.size() * ITEM_BYTES);
     } else if (!operation.route.produces().equals(Route.EVENT_STREAM)) {
-      context.contentType(Route.JSON).result(Json.write(result));
+      exchange.respond(Route.JSON, Json.write(result));
     }
   }
 

@@ -2,10 +2,6 @@ package io.vantage.server.http;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
-import io.javalin.http.Handler;
-import io.javalin.http.HandlerType;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.network.names.Names;
@@ -21,19 +17,16 @@ import io.vantage.server.api.schema.Document;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.api.schema.Route;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -89,15 +82,14 @@ public final class Router {
   private final RequestQueue reads = new RequestQueue("reads", MAX_QUEUED_READS);
   private final RequestQueue largeBodies = new RequestQueue("large bodies", MAX_QUEUED_LARGE);
   private final RequestQueue largeResponses = new RequestQueue("large responses", MAX_QUEUED_LARGE);
-  private final Transfers transfers = new Transfers();
-  private final RoutesConfig routes;
+  private final Routes routes;
   private final Document document;
   private final ReplicatedState state;
   private final ClusterHealth health;
   private final Auditor auditor;
 
   public Router(
-      RoutesConfig routes,
+      Routes routes,
       Document document,
       ReplicatedState state,
       ClusterHealth health,
@@ -111,11 +103,11 @@ public final class Router {
 
   /** Serves the operations of an API, and documents them under a tag. */
   public <T> void add(String tag, Class<T> api, T resource) {
-    addPerRequest(tag, api, context -> resource);
+    addPerRequest(tag, api, _ -> resource);
   }
 
   /** Serves an API whose implementation needs the HTTP request, for example for the caller. */
-  public <T> void addPerRequest(String tag, Class<T> api, Function<Context, T> resource) {
+  public <T> void addPerRequest(String tag, Class<T> api, Function<Exchange, T> resource) {
     document.tag(tag, api.getAnnotation(Description.class).value());
     for (Operation operation : document.add(tag, api)) {
       RequestBinder binder = new RequestBinder(operation, resource);
@@ -123,16 +115,16 @@ public final class Router {
       if (reads && operation.route.replicated()) {
         operation.with(Freshness.class);
       }
-      Handler handler = context -> receive(binder, context);
+      Function<Exchange, CompletableFuture<Void>> handler = exchange -> receive(binder, exchange);
       var role =
           new Authenticator.MinimumRole(
               operation.role, operation.route.installsCode(), operation.route.monitorsOutages());
       // Users of ONOS know switches as devices.
       for (String path :
           ImmutableSet.of(operation.path, operation.path.replace("/switches", "/devices"))) {
-        routes.addHttpHandler(HandlerType.findOrCreate(operation.method), path, handler, role);
+        routes.addAsync(operation.method, path, role, handler);
         if (reads && !operation.route.produces().equals(Route.EVENT_STREAM)) {
-          routes.head(path, handler, role); // Otherwise, Javalin answers every HEAD with 200.
+          routes.addAsync("HEAD", path, role, handler);
         }
       }
     }
@@ -142,113 +134,110 @@ public final class Router {
    * Serves all methods at a path whose operations only an app knows. The handler gets the body, and
    * may block.
    */
-  public void addUntyped(String path, BiConsumer<Context, byte[]> handler) {
+  public void addUntyped(String path, BiConsumer<Exchange, byte[]> handler) {
     for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
       boolean changes = !method.equals("GET");
-      routes.addHttpHandler(
-          HandlerType.findOrCreate(method),
+      routes.addAsync(
+          method,
           path,
-          context ->
-              respondLater(
-                  context,
-                  () ->
-                      transfers
-                          .receive(context, LARGE_BODY_BYTES)
-                          .thenAccept(body ->
-                              serveWithPermits(
-                                  context,
-                                  changes ? auditor.begin(context, body) : status -> {},
-                                  /* isSlow= */ true,
-                                  () -> handler.accept(context, body)))),
-          new Authenticator.MinimumRole(changes ? Role.OPERATOR : Role.VIEWER));
+          new Authenticator.MinimumRole(changes ? Role.OPERATOR : Role.VIEWER),
+          exchange ->
+              exchange
+                  .receiveBody(LARGE_BODY_BYTES)
+                  .thenAccept(body ->
+                      serveWithPermits(
+                          exchange,
+                          changes ? auditor.begin(exchange, body) : status -> {},
+                          /* isSlow= */ true,
+                          () -> handler.accept(exchange, body))));
     }
+  }
+
+  /** Serves a WebSocket for operators. The handler must call {@link Exchange#upgrade}, or throw. */
+  public void addWebSocket(String path, Consumer<Exchange> handler) {
+    routes.add(
+        "GET",
+        path,
+        new Authenticator.MinimumRole(Role.OPERATOR),
+        exchange -> {
+          handler.accept(exchange);
+          auditor.begin(exchange, NO_BODY).accept(exchange.status());
+        });
   }
 
   /** Serves a request once its body has arrived. A large request waits in a queue first. */
-  private void receive(RequestBinder binder, Context context) throws IOException {
+  private CompletableFuture<Void> receive(RequestBinder binder, Exchange exchange) {
     Operation operation = binder.operation;
-    Consumer<byte[]> serve = body -> serveAudited(binder, context, body);
-    if (operation.route.large() && hasLargeResponse(context)) {
-      respondLater(context, () -> largeResponses.run(() -> serve.accept(NO_BODY)));
-    } else if (isOrdinaryRead(operation, context)) {
-      read(context, () -> serve.accept(NO_BODY));
+    Consumer<byte[]> serve = body -> serveAudited(binder, exchange, body);
+    if (operation.route.large() && hasLargeResponse(exchange)) {
+      return largeResponses.run(() -> serve.accept(NO_BODY));
+    } else if (isOrdinaryRead(operation, exchange)) {
+      return read(exchange, () -> serve.accept(NO_BODY));
     } else if (!operation.hasBody()) {
-      serve.accept(NO_BODY);
-    } else {
-      Transfers.bodyIfAlreadyReceived(context)
-          .ifPresentOrElse(serve, () -> awaitBody(context, operation.route, serve));
+      return runNow(() -> serve.accept(NO_BODY));
     }
-  }
-
-  private void awaitBody(Context context, Route route, Consumer<byte[]> serve) {
-    Function<byte[], CompletableFuture<Void>> serveBody =
-        body ->
+    return exchange
+        .receiveBody(operation.route.maxBytes())
+        .thenCompose(body ->
             body.length > LARGE_BODY_BYTES
                 ? largeBodies.run(() -> serve.accept(body))
-                : CompletableFuture.runAsync(() -> serve.accept(body), Runnable::run);
-    respondLater(
-        context, () -> transfers.receive(context, route.maxBytes()).thenCompose(serveBody));
+                : runNow(() -> serve.accept(body)));
   }
 
-  private void read(Context context, Runnable serve) {
-    Optional<Runnable> permit = reading.tryAcquire(Authenticator.caller(context));
+  private CompletableFuture<Void> read(Exchange exchange, Runnable serve) {
+    Optional<Runnable> permit = reading.tryAcquire(exchange.caller());
     if (permit.isEmpty()) {
-      respondLater(context, () -> reads.run(serve));
-      return;
+      return reads.run(serve);
     }
     try {
-      serve.run();
+      return runNow(serve);
     } finally {
       permit.get().run();
     }
   }
 
-  private static void respondLater(Context context, Supplier<CompletableFuture<Void>> serving) {
-    context.future(() ->
-        serving
-            .get()
-            .exceptionally(failure -> {
-              HttpServer.fail(context, failure);
-              return null;
-            }));
+  private static CompletableFuture<Void> runNow(Runnable serve) {
+    serve.run();
+    return CompletableFuture.completedFuture(null);
   }
 
   /** Health checks are never limited. Streams and slow requests have limits of their own. */
-  private static boolean isOrdinaryRead(Operation operation, Context context) {
+  private static boolean isOrdinaryRead(Operation operation, Exchange exchange) {
     return operation.method.equals("GET")
         && !operation.path.endsWith("/health")
         && !operation.route.produces().equals(Route.EVENT_STREAM)
-        && !isSlow(operation, context);
+        && !isSlow(operation, exchange);
   }
 
-  private static boolean isSlow(Operation operation, Context context) {
-    return context.queryParam("minIndex") != null
-        || context.queryParam("wait") != null
+  private static boolean isSlow(Operation operation, Exchange exchange) {
+    return exchange.query().containsKey("minIndex")
+        || exchange.query().containsKey("wait")
         || (operation.method.equals("GET")
             ? operation.route.waits()
             : operation.role == Role.VIEWER);
   }
 
-  private boolean hasLargeResponse(Context context) {
-    String dpid = context.pathParamMap().getOrDefault("dpid", context.queryParam("dpid"));
+  private boolean hasLargeResponse(Exchange exchange) {
+    Optional<String> dpid =
+        Optional.ofNullable(exchange.pathParameters().get("dpid")).or(() -> exchange.query("dpid"));
     try {
-      return state.size(Optional.ofNullable(dpid).map(state.names()::switchId)) > LARGE_ITEMS;
+      return state.size(dpid.map(state.names()::switchId)) > LARGE_ITEMS;
     } catch (IllegalArgumentException invalid) {
       return false;
     }
   }
 
-  private void serveAudited(RequestBinder binder, Context context, byte[] body) {
+  private void serveAudited(RequestBinder binder, Exchange exchange, byte[] body) {
     Operation operation = binder.operation;
     boolean changes = !operation.method.equals("GET");
     boolean audited = changes ? operation.role.includes(Role.OPERATOR) : operation.route.audited();
-    boolean isSlow = isSlow(operation, context);
-    IntConsumer auditEntry = audited ? auditor.begin(context, body) : status -> {};
+    boolean isSlow = isSlow(operation, exchange);
+    IntConsumer auditEntry = audited ? auditor.begin(exchange, body) : status -> {};
     serveWithPermits(
-        context,
+        exchange,
         auditEntry,
         isSlow,
-        () -> serve(binder, context, binder.bind(context, body, aliases(state.names()))));
+        () -> serve(binder, exchange, binder.bind(exchange, body, aliases(state.names()))));
   }
 
   private interface Serving {
@@ -256,23 +245,23 @@ public final class Router {
   }
 
   private void serveWithPermits(
-      Context context, IntConsumer auditEntry, boolean isSlow, Serving serving) {
-    boolean changes = !Set.of(HandlerType.GET, HandlerType.HEAD).contains(context.method());
+      Exchange exchange, IntConsumer auditEntry, boolean isSlow, Serving serving) {
+    boolean changes = !exchange.method().equals("GET") && !exchange.wantsOnlyHead();
     List<Runnable> permits = new ArrayList<>();
     try {
       if (isSlow) {
-        permits.add(slow.acquire(Authenticator.caller(context)));
+        permits.add(slow.acquire(exchange.caller()));
       }
       if (isSlow || changes) {
         permits.add(waiting.acquire(Optional.empty()));
       }
       serving.run();
     } catch (Exception e) {
-      HttpServer.fail(context, e);
+      Problems.respond(exchange, e);
     } finally {
       permits.forEach(Runnable::run);
     }
-    auditEntry.accept(context.statusCode());
+    auditEntry.accept(exchange.status());
   }
 
   private static Aliases aliases(Names names) {
@@ -285,7 +274,7 @@ public final class Router {
   }
 
   /** Without a majority of the replicas, a change fails at once, before anything is submitted. */
-  private void serve(RequestBinder binder, Context context, Object[] arguments) throws Exception {
+  private void serve(RequestBinder binder, Exchange exchange, Object[] arguments) throws Exception {
     boolean replicated = binder.operation.route.replicated();
     boolean changes = replicated && !binder.operation.method.equals("GET");
     Optional<String> outage = changes ? health.outage() : Optional.empty();
@@ -301,13 +290,13 @@ public final class Router {
     if (replicated ? !changes : binder.operation.route.produces().equals(Route.EVENT_STREAM)) {
       state
           .staleness()
-          .ifPresent(age -> context.header(Route.AGE_HEADER, Long.toString(age.toSeconds())));
+          .ifPresent(age -> exchange.setHeader(Route.AGE_HEADER, Long.toString(age.toSeconds())));
     }
     if (replicated) {
       Stream.of(arguments).forEach(state::requireKnown);
     }
     try {
-      binder.call(context, arguments);
+      binder.call(exchange, arguments);
     } catch (ApiException e) {
       boolean timedOut = changes && e.status() == ApiException.TIMEOUT;
       Optional<String> cause = timedOut ? health.outage() : Optional.empty();

@@ -1,13 +1,11 @@
 package io.vantage.server.http;
 
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.ContentType;
-import io.javalin.http.Context;
-import io.javalin.http.NotFoundResponse;
-import io.javalin.security.RouteRole;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.schema.Role;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -21,6 +19,13 @@ public final class WebUi {
   private static final String FOLDER = "/io/vantage/server/page/";
   private static final Pattern FILE =
       Pattern.compile("[a-z0-9-]+(?:\\.min)?\\.(html|css|json|js|svg)");
+  private static final Map<String, String> MEDIA_TYPES =
+      Map.of(
+          "html", "text/html",
+          "css", "text/css",
+          "json", "application/json",
+          "js", "text/javascript",
+          "svg", "image/svg+xml");
   private static final String SWAGGER_UI = webJarFolder("org.webjars", "swagger-ui");
   private static final String D3 = webJarFolder("org.webjars.npm", "d3") + "dist/";
 
@@ -47,9 +52,16 @@ public final class WebUi {
    * Registers the handlers. The files need no token, because the web UI gets all its data from the
    * API.
    */
-  public static void register(RoutesConfig routes, RouteRole anyone) {
-    routes.get("/", context -> serve(context, "index.html"), anyone);
-    routes.get("/page/{file}", context -> serve(context, context.pathParam("file")), anyone);
+  public static void register(Routes routes) {
+    Authenticator.MinimumRole anyone = new Authenticator.MinimumRole(Role.ANYONE);
+    for (String method : List.of("GET", "HEAD")) {
+      routes.add(method, "/", anyone, exchange -> serve(exchange, "index.html"));
+      routes.add(
+          method,
+          "/page/{file}",
+          anyone,
+          exchange -> serve(exchange, exchange.pathParameters().get("file")));
+    }
   }
 
   /** Returns the folder of a WebJar, whose name contains the version. */
@@ -65,20 +77,19 @@ public final class WebUi {
     }
   }
 
-  private static void serve(Context context, String name) {
+  private static void serve(Exchange exchange, String name) {
     Matcher file = FILE.matcher(name);
     String folder = LIBRARY_FOLDERS.getOrDefault(name, FOLDER);
     InputStream content = file.matches() ? WebUi.class.getResourceAsStream(folder + name) : null;
     if (content == null) {
-      throw new NotFoundResponse();
+      throw ApiException.notFound("the web UI has no file " + name);
     }
-    Transfers.stream(context, content, STREAM_BYTES);
-    context.contentType(ContentType.mimeTypeByExtension(file.group(1)));
-    context.header("Content-Security-Policy", CONTENT_SECURITY_POLICY);
-    context.header("X-Content-Type-Options", "nosniff");
-    context.header("Referrer-Policy", "no-referrer");
+    exchange.respond(MEDIA_TYPES.get(file.group(1)), content, STREAM_BYTES);
+    exchange.setHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
+    exchange.setHeader("X-Content-Type-Options", "nosniff");
+    exchange.setHeader("Referrer-Policy", "no-referrer");
     // Browsers must revalidate the files, because an upgraded replica serves new ones at the same
     // URLs.
-    context.header("Cache-Control", "no-cache");
+    exchange.setHeader("Cache-Control", "no-cache");
   }
 }

@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -14,7 +13,7 @@ import io.vantage.server.api.cluster.AccessApi;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.http.Authenticator;
-import io.vantage.server.http.HttpServer;
+import io.vantage.server.http.Exchange;
 import io.vantage.server.security.Credentials;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Token;
@@ -38,7 +37,7 @@ record AccessResource(
     Authenticator authenticator,
     AuditLog audit,
     ClusterHealth health,
-    Context http)
+    Exchange http)
     implements AccessApi {
 
   private Tokens tokens() {
@@ -46,7 +45,7 @@ record AccessResource(
   }
 
   private Token caller() {
-    return Authenticator.caller(http).orElseThrow();
+    return http.caller().orElseThrow();
   }
 
   @Override
@@ -95,7 +94,7 @@ record AccessResource(
   public LoginResponse createLogin() {
     NewTokenResponse link = created(tokens().link(caller()));
     return new LoginResponse(
-        http.scheme() + "://" + http.host() + "/#login=" + link.token(),
+        (http.isSecure() ? "https://" : "http://") + http.host() + "/#login=" + link.token(),
         link.details().expires().orElseThrow());
   }
 
@@ -128,7 +127,7 @@ record AccessResource(
   @Override
   public LocalResponse getLocal(String challenge) {
     InetSocketAddress address =
-        HttpServer.loopbackAddress(http)
+        http.loopbackAddress()
             .orElseThrow(
                 () -> ApiException.forbidden("this is only for the replica's own machine"));
     return new LocalResponse(
@@ -152,9 +151,9 @@ record AccessResource(
   public ProofResponse getProof(String id, String challenge) {
     Token token = authenticator.require(tokens().findById(id));
     String url =
-        http.req().isSecure()
+        http.isSecure()
             ? "https://" + http.host()
-            : Credentials.urlOf(HttpServer.loopbackAddress(http).orElseThrow());
+            : Credentials.urlOf(http.loopbackAddress().orElseThrow());
     return new ProofResponse(url, Tokens.proof(token.hash(), challenge, url));
   }
 

@@ -2,12 +2,12 @@ package io.vantage.server.rest;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.javalin.http.Context;
 import io.vantage.northbound.AppRequest;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.apps.AppControl;
+import io.vantage.server.http.Exchange;
 import io.vantage.server.http.HttpRequest;
 import io.vantage.server.remote.RemoteApps;
 import java.nio.charset.StandardCharsets;
@@ -18,15 +18,13 @@ import tools.jackson.core.JacksonException;
 record AppRequests(AppControl apps) {
   static final String PATH = Operation.PREFIX + "apps/{app}/api/<path>";
 
-  void serve(Context http, byte[] body) {
-    String app = http.pathParam("app");
+  void serve(Exchange http, byte[] body) {
+    String app = http.pathParameters().get("app");
     AppRequest request =
         new AppRequest(
-            http.method().toString(),
+            http.method(),
             http.path().replaceFirst(".*?/apps/[^/]+/api/", ""),
-            Map.copyOf(
-                Maps.transformValues(
-                    http.queryParamMap(), values -> Iterables.getLast(values, ""))),
+            Map.copyOf(Maps.transformValues(http.query(), values -> Iterables.getLast(values, ""))),
             new String(body, StandardCharsets.UTF_8));
     AppRequest.Response response =
         Await.result(
@@ -41,9 +39,8 @@ record AppRequests(AppControl apps) {
     if (response.status() >= 400 && !isObjectOrArray(response.body())) {
       throw new ApiException(response.status(), response.body());
     }
-    http.status(response.status())
-        .contentType("application/json")
-        .result(response.body().getBytes(StandardCharsets.UTF_8));
+    http.setStatus(response.status());
+    http.respond("application/json", response.body().getBytes(StandardCharsets.UTF_8));
   }
 
   private static boolean isObjectOrArray(String body) {

@@ -3,13 +3,13 @@ package io.vantage.server.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
-import io.javalin.http.Context;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.apps.Secrets;
 import io.vantage.server.backup.ExportText;
+import io.vantage.server.http.Exchange;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -26,16 +26,16 @@ record AuditedBodies(Secrets secrets) {
   private static final byte[] NOTHING = {};
 
   /** Returns what may be recorded of a body. */
-  byte[] of(Context request, byte[] body) {
+  byte[] of(Exchange request, byte[] body) {
     try {
-      return switch (request.endpoint().path.replace(Operation.PREFIX, "")) {
+      return switch (request.template().replace(Operation.PREFIX, "")) {
         case "apps/{app}/settings" ->
             body.length > MAX_PARSED_BYTES
                 ? hashOf(body)
-                : ofSettings(request.pathParam("app"), body);
+                : ofSettings(request.pathParameters().get("app"), body);
         case "import" -> body.length > MAX_PARSED_BYTES ? hashOf(body) : ofImport(body);
         case "configuration/{key}" ->
-            request.pathParam("key").startsWith(Apps.KEY_PREFIX) ? NOTHING : body;
+            request.pathParameters().get("key").startsWith(Apps.KEY_PREFIX) ? NOTHING : body;
         default -> body;
       };
     } catch (JacksonException | ApiException unreadable) {

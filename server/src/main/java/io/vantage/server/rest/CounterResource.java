@@ -2,7 +2,6 @@ package io.vantage.server.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.javalin.http.Context;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
@@ -21,11 +20,10 @@ import io.vantage.server.api.network.CounterApi;
 import io.vantage.server.api.network.CounterCsv;
 import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.http.ConcurrencyLimit;
-import io.vantage.server.http.HttpServer;
+import io.vantage.server.http.Exchange;
+import io.vantage.server.http.ResponseStream;
 import io.vantage.server.switches.SwitchRequests;
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,12 +32,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Serves counters for one request, which blocks its HTTP thread. */
 record CounterResource(
-    PortCounterReader reader, SwitchRequests requests, ConcurrencyLimit streams, Context http)
+    PortCounterReader reader, SwitchRequests requests, ConcurrencyLimit streams, Exchange http)
     implements CounterApi {
   static final int MAX_STREAMS = 16;
 
@@ -82,22 +81,23 @@ record CounterResource(
   @Override
   public InputStream followCounters(Optional<DatapathId> dpid, int seconds) {
     Runnable release = streams.acquire(Optional.empty());
+    ResponseStream out = http.beginEventStream();
     try {
-      HttpServer.beginEventStream(http);
-      OutputStream out = http.res().getOutputStream();
       Optional<Reading> before = Optional.empty();
       while (true) {
         long next = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         Reading now = reader.readAll(dpid);
         String data = new String(Json.write(toResponse(before.orElse(now), now)), UTF_8);
-        out.write(("event: counters\ndata: " + data + "\n\n").getBytes(UTF_8));
-        out.flush();
+        if (!out.write(("event: counters\ndata: " + data + "\n\n").getBytes(UTF_8)).get()) {
+          return InputStream.nullInputStream();
+        }
         before = Optional.of(now);
         Await.time(next);
       }
-    } catch (IOException | ApiException subscriberOrReplicaHasStopped) {
+    } catch (InterruptedException | ExecutionException | ApiException replicaHasStopped) {
       return InputStream.nullInputStream();
     } finally {
+      out.end();
       release.run();
     }
   }

@@ -1,20 +1,20 @@
 package io.vantage.server.rest;
 
 import com.google.common.io.Resources;
-import io.javalin.http.Context;
 import io.vantage.server.api.cluster.DocumentationApi;
 import io.vantage.server.api.schema.RawResponse;
+import io.vantage.server.http.Exchange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the documentation of the API, for one request. */
-record DocumentationResource(Supplier<ObjectNode> document, Context http)
+record DocumentationResource(Supplier<ObjectNode> document, Exchange http)
     implements DocumentationApi {
   @Override
   public RawResponse getDocs() {
-    http.header(
+    http.setHeader(
         "Content-Security-Policy",
         "default-src 'none'; connect-src 'self'; script-src 'self'; style-src 'self';"
             + " img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");

@@ -1,28 +1,20 @@
 package io.vantage.server.rest;
 
-import io.javalin.config.RoutesConfig;
 import io.vantage.model.DatapathId;
 import io.vantage.openflow.gateway.GatewaySwitch;
-import io.vantage.server.api.ApiException;
 import io.vantage.server.api.schema.Operation;
-import io.vantage.server.api.schema.Role;
-import io.vantage.server.http.Authenticator;
+import io.vantage.server.http.Router;
+import io.vantage.server.http.WebSocket;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import org.eclipse.jetty.websocket.api.Callback;
-import org.eclipse.jetty.websocket.api.Session;
-import org.eclipse.jetty.websocket.api.StatusCode;
 
 /**
  * The WebSocket on which an external controller talks to one switch. The reference of the
  * WebSockets describes its frames. No method blocks.
  */
-final class GatewaySocket implements GatewaySwitch.Client {
+final class GatewaySocket implements GatewaySwitch.Client, WebSocket.Listener {
   private static final String PATH = Operation.PREFIX + "openflow";
-  private static final String ATTRIBUTE = GatewaySocket.class.getName();
   private static final int MAX_BATCH_BYTES = 256 << 10;
 
   /**
@@ -31,83 +23,63 @@ final class GatewaySocket implements GatewaySwitch.Client {
   private static final int CONGESTED_BYTES = 8 << 20;
 
   private static final int MAX_UNSENT_BYTES = 128 << 20;
-  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
   private static final int SWITCH_HAS_DISCONNECTED = 4000;
 
-  private final Session session;
+  private final WebSocket socket;
   private final GatewaySwitch sw;
-  private final AtomicLong unsentBytes = new AtomicLong();
 
-  private GatewaySocket(Session session, GatewaySwitch sw) {
-    this.session = session;
+  private GatewaySocket(WebSocket socket, GatewaySwitch sw) {
+    this.socket = socket;
     this.sw = sw;
-    session.setMaxBinaryMessageSize(MAX_BATCH_BYTES);
-    session.setIdleTimeout(IDLE_TIMEOUT);
   }
 
-  static void register(
-      RoutesConfig routes, Function<DatapathId, Optional<GatewaySwitch>> switches) {
-    routes.get(
+  static void register(Router router, Function<DatapathId, Optional<GatewaySwitch>> switches) {
+    router.addWebSocket(
         PATH,
-        context -> {
-          throw new ApiException(426, "connect with a WebSocket");
-        },
-        new Authenticator.MinimumRole(Role.OPERATOR));
-    routes.ws(
-        PATH,
-        socket -> {
-          socket.onConnect(ws ->
-              Optional.ofNullable(ws.queryParam("dpid"))
+        exchange -> {
+          Optional<DatapathId> dpid =
+              exchange
+                  .query("dpid")
                   .filter(text -> text.matches("\\p{XDigit}{16}"))
-                  .map(DatapathId::parse)
-                  .flatMap(switches)
-                  .ifPresentOrElse(
-                      sw -> {
-                        GatewaySocket client = new GatewaySocket(ws.session, sw);
-                        ws.attribute(ATTRIBUTE, client);
-                        sw.attach(client);
-                      },
-                      () ->
-                          ws.closeSession(
-                              StatusCode.TRY_AGAIN_LATER,
-                              "this replica has no such switch for a gateway")));
-          socket.onBinaryMessage(ws ->
-              Optional.<GatewaySocket>ofNullable(ws.attribute(ATTRIBUTE))
-                  .ifPresent(client -> client.forward(ws.data())));
-          // The client attaches again after an error.
-          socket.onError(ws -> {});
+                  .map(DatapathId::parse);
+          exchange.upgrade(MAX_BATCH_BYTES, socket -> attach(socket, dpid.flatMap(switches)));
         });
   }
 
-  private void forward(ByteBuffer frame) {
-    byte[] batch = new byte[frame.remaining()];
-    frame.get(batch);
+  private static WebSocket.Listener attach(WebSocket socket, Optional<GatewaySwitch> sw) {
+    if (sw.isEmpty()) {
+      socket.close(WebSocket.TRY_AGAIN_LATER, "this replica has no such switch for a gateway");
+      return new WebSocket.Listener() {};
+    }
+    GatewaySocket client = new GatewaySocket(socket, sw.get());
+    sw.get().attach(client);
+    return client;
+  }
+
+  @Override
+  public void onBinary(byte[] batch) {
     sw.send(this, batch);
   }
 
   @Override
   public void replies(int done, byte[] messages) {
-    if (unsentBytes.addAndGet(messages.length) > MAX_UNSENT_BYTES) {
-      session.disconnect();
+    if (socket.unsentBytes() + messages.length > MAX_UNSENT_BYTES) {
+      socket.disconnect();
       return;
     }
-    Runnable sent = () -> unsentBytes.addAndGet(-messages.length);
-    session.sendBinary(
-        ByteBuffer.allocate(Integer.BYTES + messages.length).putInt(done).put(messages).flip(),
-        Callback.from(sent, failure -> sent.run()));
+    socket.sendBinary(
+        ByteBuffer.allocate(Integer.BYTES + messages.length).putInt(done).put(messages).array());
   }
 
   @Override
   public void event(byte[] message, boolean isPacketIn) {
-    if (session.isOpen() && (!isPacketIn || unsentBytes.get() < CONGESTED_BYTES)) {
+    if (socket.isOpen() && (!isPacketIn || socket.unsentBytes() < CONGESTED_BYTES)) {
       replies(0, message);
     }
   }
 
   @Override
   public void end(boolean hasDisconnected, String reason) {
-    // With another code than NORMAL, Jetty would discard the replies that are still unsent.
-    session.close(
-        hasDisconnected ? SWITCH_HAS_DISCONNECTED : StatusCode.NORMAL, reason, Callback.NOOP);
+    socket.close(hasDisconnected ? SWITCH_HAS_DISCONNECTED : WebSocket.NORMAL_CLOSURE, reason);
   }
 }

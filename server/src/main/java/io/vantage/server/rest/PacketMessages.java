@@ -25,6 +25,7 @@ import io.vantage.server.api.schema.Default;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
 import io.vantage.server.remote.Verdict;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -170,7 +171,7 @@ final class PacketMessages {
    *
    * @param decode whether to add the packet's headers, in the form of a match
    */
-  static String packetIn(long id, PacketIn packet, Subscription subscription, boolean decode) {
+  static byte[] packetIn(long id, PacketIn packet, Subscription subscription, boolean decode) {
     StringBuilder json =
         new StringBuilder(512).append("{\"type\":\"packet-in\",\"id\":").append(id);
     json.append(",\"reason\":");
@@ -181,12 +182,12 @@ final class PacketMessages {
   }
 
   /** Returns the JSON of a packet-copy message, in the same way as {@link #packetIn}. */
-  static String packetCopy(PacketIn packet, Subscription subscription, boolean decode) {
+  static byte[] packetCopy(PacketIn packet, Subscription subscription, boolean decode) {
     StringBuilder json = new StringBuilder(512).append("{\"type\":\"packet-copy\"");
     return finish(json, packet, subscription.watched(), decode);
   }
 
-  private static String finish(
+  private static byte[] finish(
       StringBuilder json, PacketIn packet, List<PacketFilter> filters, boolean decode) {
     json.append(",\"dpid\":\"").append(packet.dpid()).append("\",\"inPort\":");
     appendValue(new PortNumber(packet.inPort()).toJson(), json).append(",\"filters\":[");
@@ -212,7 +213,7 @@ final class PacketMessages {
       }
       json.append('}');
     }
-    return json.append('}').toString();
+    return json.append('}').toString().getBytes(StandardCharsets.UTF_8);
   }
 
   private static StringBuilder appendValue(Object appendValue, StringBuilder json) {

@@ -5,9 +5,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.ServiceUnavailableResponse;
-import io.javalin.websocket.WsContext;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Spelling;
@@ -24,9 +21,9 @@ import io.vantage.server.api.Json;
 import io.vantage.server.api.rules.FlowApi;
 import io.vantage.server.api.rules.FlowApi.FlowRequest;
 import io.vantage.server.api.schema.Operation;
-import io.vantage.server.api.schema.Role;
-import io.vantage.server.http.Authenticator;
 import io.vantage.server.http.HttpRequest;
+import io.vantage.server.http.Router;
+import io.vantage.server.http.WebSocket;
 import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
@@ -38,8 +35,6 @@ import io.vantage.server.rest.PacketMessages.FailureMessage;
 import io.vantage.server.rest.PacketMessages.PacketOutMessage;
 import io.vantage.server.rest.PacketMessages.SubscribeMessage;
 import io.vantage.southbound.Cookies;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,32 +47,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.eclipse.jetty.websocket.api.Callback;
-import org.eclipse.jetty.websocket.api.Session;
-import org.eclipse.jetty.websocket.api.StatusCode;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
 /**
- * The WebSocket connection of one remote app. The server delivers one message at a time, on the
- * thread that serves all sockets. Any thread may send. No method blocks.
+ * The WebSocket connection of one remote app. The server delivers one message at a time, on a
+ * thread that serves many sockets. Any thread may send. No method blocks.
  */
-final class PacketSocket implements Subscriber.Outlet {
+final class PacketSocket implements Subscriber.Outlet, WebSocket.Listener {
   private static final String PATH = Operation.PREFIX + "packets";
-  private static final String ATTRIBUTE = PacketSocket.class.getName();
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
   private static final int MAX_UNSENT_BYTES = 4 << 20;
   private static final int MAX_SUBSCRIPTION_BYTES = 64 << 10;
   private static final int MAX_SOCKETS = 32;
   private static final int MAX_QUOTE_LENGTH = 300;
-
-  /**
-   * The time after which a connection is closed if it has not subscribed, or if heartbeats cannot
-   * be written.
-   */
-  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   /** Close code (RFC 6455, section 7.4.2) that tells the app not to reconnect. */
   private static final int DO_NOT_RECONNECT = 4000;
@@ -110,8 +95,8 @@ final class PacketSocket implements Subscriber.Outlet {
 
   private final ReplicatedState state;
   private final RemoteApps apps;
-  private final Session session;
-  private final AtomicInteger unsentBytes = new AtomicInteger();
+  private final WebSocket socket;
+  private final AtomicInteger openSockets;
 
   private volatile Subscription subscription;
   private volatile boolean decode;
@@ -122,49 +107,27 @@ final class PacketSocket implements Subscriber.Outlet {
   private volatile String appliedSettings = "";
   private volatile Optional<Subscriber> subscriber = Optional.empty();
 
-  private PacketSocket(ReplicatedState state, RemoteApps apps, Session session) {
+  private PacketSocket(
+      ReplicatedState state, RemoteApps apps, WebSocket socket, AtomicInteger openSockets) {
     this.state = state;
     this.apps = apps;
-    this.session = session;
-    session.setMaxTextMessageSize(MAX_SUBSCRIPTION_BYTES);
-    session.setIdleTimeout(IDLE_TIMEOUT);
+    this.socket = socket;
+    this.openSockets = openSockets;
+    openSockets.incrementAndGet();
+    socket.limitMessages(MAX_SUBSCRIPTION_BYTES);
   }
 
-  static void register(RoutesConfig routes, ReplicatedState state, RemoteApps apps) {
-    routes.get(
-        PATH,
-        context -> {
-          throw new ApiException(426, "connect with a WebSocket");
-        },
-        new Authenticator.MinimumRole(Role.OPERATOR));
+  static void register(Router router, ReplicatedState state, RemoteApps apps) {
     AtomicInteger open = new AtomicInteger();
-    routes.wsBeforeUpgrade(PATH, context -> checkSocketLimit(open.get()));
-    routes.ws(
+    router.addWebSocket(
         PATH,
-        socket -> {
-          socket.onConnect(ws -> {
-            open.incrementAndGet();
-            ws.attribute(ATTRIBUTE, new PacketSocket(state, apps, ws.session));
-          });
-          socket.onMessage(ws -> of(ws).read(ws.message()));
-          socket.onBinaryMessage(ws -> of(ws).reject("messages must be text, in JSON"));
-          // Errors need no handling, because onClose is called next.
-          socket.onError(ws -> {});
-          socket.onClose(ws -> {
-            open.decrementAndGet();
-            of(ws).onClosed(ws.status() == StatusCode.NORMAL);
-          });
+        exchange -> {
+          if (open.get() >= MAX_SOCKETS) {
+            throw ApiException.unavailable(MAX_SOCKETS + " WebSockets are open already");
+          }
+          exchange.upgrade(
+              MAX_MESSAGE_BYTES, socket -> new PacketSocket(state, apps, socket, open));
         });
-  }
-
-  private static void checkSocketLimit(int open) {
-    if (open >= MAX_SOCKETS) {
-      throw new ServiceUnavailableResponse(MAX_SOCKETS + " WebSockets are open already");
-    }
-  }
-
-  private static PacketSocket of(WsContext context) {
-    return context.attribute(ATTRIBUTE);
   }
 
   private static <T> BiConsumer<PacketSocket, JsonNode> handler(
@@ -176,7 +139,13 @@ final class PacketSocket implements Subscriber.Outlet {
 
   // ---- from the app
 
-  private void read(String text) {
+  @Override
+  public void onBinary(byte[] message) {
+    reject("messages must be text, in JSON");
+  }
+
+  @Override
+  public void onText(byte[] text) {
     JsonNode json;
     try {
       json = HttpRequest.STRICT_JSON.readTree(text);
@@ -236,7 +205,7 @@ final class PacketSocket implements Subscriber.Outlet {
         (subscription.filters().isEmpty() && subscription.watched().isEmpty())
             || !GatewayMode.isOn(state.view()),
         GatewayMode.EXPLANATION);
-    session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
+    socket.limitMessages(MAX_MESSAGE_BYTES);
     subscriber = Optional.of(apps.subscribe(subscription, this));
   }
 
@@ -274,7 +243,9 @@ final class PacketSocket implements Subscriber.Outlet {
             waiting.complete(new AppRequest.Response(response.status(), response.body())));
   }
 
-  private void onClosed(boolean isOnPurpose) {
+  @Override
+  public void onClosed(boolean isOnPurpose) {
+    openSockets.decrementAndGet();
     subscriber.ifPresent(isOnPurpose ? Subscriber::finish : Subscriber::close);
     requests
         .values()
@@ -299,7 +270,7 @@ final class PacketSocket implements Subscriber.Outlet {
   /** Copies leave most of the send buffer to the packets that wait for the app's decision. */
   @Override
   public boolean copy(PacketIn packet) {
-    return unsentBytes.get() < MAX_UNSENT_BYTES / 4
+    return socket.unsentBytes() < MAX_UNSENT_BYTES / 4
         && send(PacketMessages.packetCopy(packet, subscription, decode));
   }
 
@@ -372,13 +343,13 @@ final class PacketSocket implements Subscriber.Outlet {
   @Override
   public void end(String reason) {
     sendNotice("end", reason);
-    session.close(DO_NOT_RECONNECT, "", Callback.NOOP);
+    socket.close(DO_NOT_RECONNECT, "");
   }
 
   @Override
   public void leave(String reason) {
     sendNotice("end", reason);
-    session.close(StatusCode.TRY_AGAIN_LATER, "", Callback.NOOP);
+    socket.close(WebSocket.TRY_AGAIN_LATER, "");
   }
 
   private void sendNotice(String type, String message) {
@@ -386,16 +357,14 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   private void sendJson(Object message) {
-    send(new String(Json.write(message), StandardCharsets.UTF_8));
+    send(Json.write(message));
   }
 
-  private boolean send(String text) {
-    if (unsentBytes.get() > MAX_UNSENT_BYTES) {
+  private boolean send(byte[] text) {
+    if (socket.unsentBytes() > MAX_UNSENT_BYTES) {
       return false;
     }
-    unsentBytes.addAndGet(text.length());
-    Runnable done = () -> unsentBytes.addAndGet(-text.length());
-    session.sendText(text, Callback.from(done, failure -> done.run()));
+    socket.sendText(text);
     return true;
   }
 }

@@ -4,8 +4,6 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Replica;
 import io.vantage.runtime.Dispatcher;
@@ -58,9 +56,11 @@ import io.vantage.server.events.Subscribers;
 import io.vantage.server.http.Auditor;
 import io.vantage.server.http.Authenticator;
 import io.vantage.server.http.ConcurrencyLimit;
+import io.vantage.server.http.Exchange;
 import io.vantage.server.http.HttpServer;
 import io.vantage.server.http.Https;
 import io.vantage.server.http.Router;
+import io.vantage.server.http.Routes;
 import io.vantage.server.http.WebUi;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Tokens;
@@ -121,7 +121,7 @@ public final class RestServer implements AutoCloseable {
             http.port(),
             name -> hostNames().anyMatch(name::equalsIgnoreCase),
             origin -> false,
-            local ? Optional.empty() : Optional.of(Https.context(identity)),
+            local ? Optional.empty() : Optional.of(Https.contexts(identity)),
             this::register);
     String url = (local ? "http://" : "https://") + HostAndPort.fromParts(publicHost(), port());
     admin.health.setUrl(url);
@@ -135,7 +135,7 @@ public final class RestServer implements AutoCloseable {
             identity.authorityFile().toString()));
   }
 
-  private void register(RoutesConfig routes) {
+  private void register(Routes routes) {
     ReplicatedState state = admin.state;
     Cluster cluster = state.cluster();
     AppControl apps = admin.apps;
@@ -144,14 +144,14 @@ public final class RestServer implements AutoCloseable {
     Tokens tokens =
         new Tokens(state.network(), identity::token, identity.sudoUser(), Clock.systemUTC());
     Authenticator authenticator = new Authenticator(tokens, auditor, cluster);
-    authenticator.register(routes);
-    WebUi.register(routes, new Authenticator.MinimumRole(Role.ANYONE));
-    PacketSocket.register(routes, state, apps.remote);
-    GatewaySocket.register(routes, admin.switches::gateway);
+    routes.setAuthorizer(authenticator::authorize);
+    WebUi.register(routes);
 
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemDetails.class);
     Supplier<ObjectNode> openApi = Suppliers.memoize(document::toJson);
     Router router = new Router(routes, document, state, admin.health, auditor);
+    PacketSocket.register(router, state, apps.remote);
+    GatewaySocket.register(router, admin.switches::gateway);
     addNetworkApis(router);
     addClusterApis(router);
     router.addPerRequest(
@@ -243,15 +243,15 @@ public final class RestServer implements AutoCloseable {
   }
 
   /** Returns what the caller of a request must not see. */
-  private Secrets secretsFor(Context http) {
-    return Authenticator.caller(http).orElseThrow().role().includes(Role.OPERATOR)
+  private Secrets secretsFor(Exchange http) {
+    return http.caller().orElseThrow().role().includes(Role.OPERATOR)
         ? Secrets.NONE
         : Secrets.of(admin.apps);
   }
 
-  private HealthResponse reportHealth(Context http) {
+  private HealthResponse reportHealth(Exchange http) {
     HealthResponse response = admin.health.local();
-    http.status(response.ready() ? 200 : ApiException.UNAVAILABLE);
+    http.setStatus(response.ready() ? 200 : ApiException.UNAVAILABLE);
     return response;
   }
 

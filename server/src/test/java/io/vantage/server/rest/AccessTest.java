@@ -13,6 +13,7 @@ import io.vantage.server.api.schema.Role;
 import io.vantage.server.cli.Main;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.client.ClientCredentials;
+import io.vantage.server.http.Authenticator.MinimumRole;
 import io.vantage.server.http.HttpServer;
 import io.vantage.server.rest.TestApi.Answer;
 import io.vantage.server.security.AuditFile;
@@ -177,7 +178,7 @@ class AccessTest {
       assertThat(send("", "GET", path).status()).as(path).isIn(400, 401, 404);
     }
     assertThat(send("", "HEAD", "/api/v1/switches").status()).isEqualTo(401);
-    assertThat(send("", "HEAD", "/api/v1/events").status()).isEqualTo(401);
+    assertThat(send("", "HEAD", "/api/v1/events").status()).isEqualTo(405);
     assertThat(send("", "GET", "/").status()).isEqualTo(200);
   }
 
@@ -413,9 +414,14 @@ class AccessTest {
             origin -> false,
             Optional.empty(),
             routes ->
-                routes.get(
+                routes.add(
+                    "GET",
                     "/api/v1/local",
-                    it -> it.result(api.get(it.path() + "?" + it.queryString()).toString())))) {
+                    new MinimumRole(Role.ANYONE),
+                    it ->
+                        it.respond(
+                            "application/json",
+                            api.get(it.target()).toString().getBytes(UTF_8))))) {
       assertThat(ClientCredentials.token("http://127.0.0.1:" + impostor.port(), TIMEOUT)).isEmpty();
       assertThat(ClientCredentials.token(api.url(), TIMEOUT)).isPresent();
     }

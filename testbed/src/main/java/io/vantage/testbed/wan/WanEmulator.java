@@ -2,11 +2,13 @@ package io.vantage.testbed.wan;
 
 import static io.vantage.model.InvalidFieldException.checkField;
 
-import io.javalin.config.RoutesConfig;
 import io.vantage.model.DatapathId;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.schema.Role;
+import io.vantage.server.http.Authenticator;
 import io.vantage.server.http.HttpServer;
 import io.vantage.server.http.RequestBinder;
+import io.vantage.server.http.Routes;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.local.RelayAddresses;
 import io.vantage.testbed.topology.Coordinates;
@@ -76,14 +78,17 @@ public final class WanEmulator implements WanApi, AutoCloseable {
     }
   }
 
-  private void register(RoutesConfig routes) {
+  private void register(Routes routes) {
     RequestBinder.serveAll(routes, WanApi.class, this);
-    routes.options( // A browser asks this before it sends a change to another origin.
-        "/*",
-        request ->
-            request
-                .header("Access-Control-Allow-Methods", "PUT, DELETE")
-                .header("Access-Control-Allow-Headers", "Content-Type"));
+    // A browser asks this before it sends a change to another origin.
+    routes.add(
+        "OPTIONS",
+        "/<path>",
+        new Authenticator.MinimumRole(Role.ANYONE),
+        exchange -> {
+          exchange.setHeader("Access-Control-Allow-Methods", "PUT, DELETE");
+          exchange.setHeader("Access-Control-Allow-Headers", "Content-Type");
+        });
   }
 
   private static String name(SwitchNode sw) {

@@ -10,8 +10,10 @@ import io.vantage.model.Port;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.TestNetwork;
+import io.vantage.server.api.schema.Role;
 import io.vantage.server.cli.Run;
 import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.http.Authenticator.MinimumRole;
 import io.vantage.server.http.HttpServer;
 import io.vantage.server.rest.TestApi;
 import java.net.InetAddress;
@@ -148,11 +150,14 @@ class EventsCommandTest {
             origin -> false,
             Optional.empty(),
             routes ->
-                routes.get(
+                routes.add(
+                    "GET",
                     "/api/v1/events",
-                    context -> {
-                      asked.add(String.valueOf(context.queryParam("from")));
-                      context.result(block(2 * asked.size() - 1) + block(2 * asked.size()));
+                    new MinimumRole(Role.ANYONE),
+                    exchange -> {
+                      asked.add(exchange.query("from").orElse("null"));
+                      String events = block(2 * asked.size() - 1) + block(2 * asked.size());
+                      exchange.respond("text/event-stream", events.getBytes(UTF_8));
                     }))) {
       Run run = Run.execute("events", "--count", "5", "--json", "--url", url(replica.port()));
 
