@@ -18,6 +18,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
+import interfaces
 import link_failures
 import on_emulated_switches as emulated
 import on_openvswitch as real
@@ -35,6 +36,7 @@ from programs import (
     PythonApp,
     RyuAlone,
     RyuOnVantage,
+    SizedVantage,
     TestController,
     Vantage,
     VantageOverWan,
@@ -59,7 +61,8 @@ class Benchmark:
 BENCHMARKS = {
     each.measure.__name__.replace("_", "-"): each
     for each in (
-        Benchmark(emulated.idle, functools.partial(Vantage, replicas=1)),
+        Benchmark(emulated.idle, SizedVantage, variants=[(3, 34), (7, 34), (3, 1_000), (7, 1_000)]),
+        Benchmark(interfaces.interfaces, variants=[(4, 8, 40), (200, 2_000, 50_000)]),
         Benchmark(emulated.writes, peers=[Etcd()]),
         Benchmark(emulated.cluster_size, LocalCluster, [Etcd()], [(3, 3), (3, 12), (5, 5), (7, 7)]),
         Benchmark(

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator
 
 from clients import write
-from programs import CHECKOUT, Etcd, Program, Switches, Vantage, until
+from programs import CHECKOUT, OPENFLOW_PORT, Etcd, Program, Switches, Vantage, until
 
 Figures = Iterator[tuple[str, float]]
 READY_SECONDS = 180
@@ -25,20 +25,20 @@ def await_ring(vantage: Vantage, switches: int, pause: float = 0.5) -> float:
     return until(f"{switches} switches", lambda: vantage.has(**ready), READY_SECONDS, pause)
 
 
-def idle_cost(vantage: Vantage, ring: Switches, seconds: float) -> tuple[float, float, float]:
-    """Returns the CPU time in percent of a core, and the messages and packet-outs to each switch per second."""
+def idle_cost(vantage: Vantage, ring: Switches, seconds: float) -> tuple[float, float]:
+    """Returns the CPU time in percent of a core, and the messages to all switches per second."""
     time.sleep(2 * seconds)
     before, cpu, after = ring.execute(), vantage.cpu_percent(seconds), ring.execute()
-    return cpu, *((after[kind] - before[kind]) / seconds / ring.count for kind in ("messages", "packet_outs"))
+    return cpu, (after["messages"] - before["messages"]) / seconds
 
 
-def idle(vantage: Vantage, seconds: float) -> Figures:
-    """one replica with 200 idle switches"""
-    with Switches(200, vantage.hosts) as ring:
-        await_ring(vantage, ring.count)
-        cpu, _, packet_outs = idle_cost(vantage, ring, seconds)
-    yield "one replica with 200 idle switches, % of a core", cpu
-    yield "packet-outs to each idle switch, per second", packet_outs
+def idle(vantage: Vantage, seconds: float, replicas: int, switches: int) -> Figures:
+    """3 and 7 replicas with 34 and 1,000 idle switches"""
+    with Switches(switches, vantage.hosts) as ring:
+        await_ring(vantage, switches, pause=2)
+        time.sleep(2 * seconds)
+        for kind, cost in _costs_per_second(vantage, lambda: time.sleep(seconds)).items():
+            yield f"{replicas} replicas, {switches} switches: {kind} in an idle second", cost
 
 
 def writes(store: Vantage | Etcd, seconds: float) -> Figures:
@@ -57,8 +57,9 @@ def writes(store: Vantage | Etcd, seconds: float) -> Figures:
 
 
 def _costs(store: Vantage | Etcd) -> dict[str, float]:
-    """Returns what the replicas have used so far. Only the packets with data between them count."""
-    sockets = subprocess.check_output(["ss", "-Htin", f"sport = :{store.peer_port}"], text=True)
+    """Returns what the replicas have used so far. Only packets with data count, to peers and to switches."""
+    ports = f"sport = :{store.peer_port} or sport = :{OPENFLOW_PORT}"
+    sockets = subprocess.check_output(["ss", "-Htin", ports], text=True)
     packets = sum(map(int, re.findall(r"data_segs_(?:in|out):(\d+)", sockets)))
     return {"ms of CPU time": 1000 * store.cpu_seconds(), "packets": packets, "wake-ups of threads": store.wake_ups()}
 
@@ -147,9 +148,9 @@ def growth(vantage: Vantage, seconds: float, size: int) -> Figures:
         yield f"{size} switches are ready, s", await_ring(vantage, size, pause=0.5 + size / 2500)
         yield f"elections while {size} switches connect", vantage.elections() - elections
         yield f"connections lost while {size} switches connect", ring.execute()["lost_connections"]
-        idle_percent, messages, _ = idle_cost(vantage, ring, seconds)
+        idle_percent, messages = idle_cost(vantage, ring, seconds)
         yield f"{size} switches: idle CPU time, % of a core", idle_percent
-        yield f"{size} switches: idle messages per second", messages * size
+        yield f"{size} switches: idle messages per second", messages
 
         def cost_millis(commands: list[str]) -> float:
             before, began = vantage.cpu_seconds(), time.monotonic()

@@ -22,7 +22,7 @@ HERE = Path(__file__).resolve().parent
 CHECKOUT = HERE.parent.parent
 HOSTS = [f"127.0.0.{number}" for number in range(1, 8)]
 OPENFLOW_PORT = 6653
-_NO_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+NO_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 class BenchmarkError(Exception):
@@ -156,7 +156,7 @@ class Vantage(Program):
                 self.checkout / "vantage", "replica", "run", "--config", file, env=self.environment(member["id"])
             )
         for host in self.hosts:
-            until(f"the replica at {host}", lambda h=host: _NO_PROXY.open(f"http://{h}:8181/health", timeout=5), 300)
+            until(f"the replica at {host}", lambda h=host: NO_PROXY.open(f"http://{h}:8181/health", timeout=5), 300)
         self.token = (Path.home() / ".vantage/credentials/admin.token").read_text().strip()
 
     def environment(self, replica: str) -> dict[str, str]:
@@ -165,7 +165,7 @@ class Vantage(Program):
     def call(self, path: str, method: str = "GET", body: bytes | None = None, replica: int = 0) -> str:
         headers = {"Content-Type": "application/json", "Authorization": f"Bearer {self.token}"}
         request = urllib.request.Request(f"http://{self.hosts[replica]}:8181{path}", body, headers, method=method)
-        with _NO_PROXY.open(request, timeout=90) as response:
+        with NO_PROXY.open(request, timeout=90) as response:
             return response.read().decode()
 
     def metrics(self, replica: int) -> dict[str, float]:
@@ -186,6 +186,13 @@ class Vantage(Program):
         """Returns the port and the HTTP request that stores a value."""
         head = f"PUT /api/v1/configuration/{key} HTTP/1.1\r\nAuthorization: Bearer {self.token}"
         return 8181, _http(head, {"value": value})
+
+
+class SizedVantage(Vantage):
+    """Replicas whose number is the first value of the variant."""
+
+    def for_variant(self, replicas: int, *_: Any) -> Program:
+        return Vantage(self.name, self.checkout, replicas)
 
 
 class LocalCluster(Vantage):
@@ -264,7 +271,7 @@ class Etcd(Program):
                 *("--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers),
             )
         for host in self.hosts:
-            until(f"etcd at {host}", lambda h=host: _NO_PROXY.open(f"http://{h}:12379/health", timeout=5))
+            until(f"etcd at {host}", lambda h=host: NO_PROXY.open(f"http://{h}:12379/health", timeout=5))
 
     def write(self, key: str, value: str) -> tuple[int, bytes]:
         """Returns the port and the HTTP request that stores a value."""

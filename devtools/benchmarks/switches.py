@@ -285,7 +285,7 @@ class Network:
             switch = self.switches[int(words[0]) - 1]
             for end, port in (switch, 1), switch.neighbours[1]:
                 end.set_port(port, words[1] == "up")
-        counters = {"messages": sum(self.received), "packet_outs": self.received[PACKET_OUT]}
+        counters = {"messages": sum(self.received)}
         counters |= collections.Counter(
             f"switches_of_{each.address[0]}" for each in self.by_descriptor.values() if each.role == MASTER
         )

@@ -1,15 +1,25 @@
 package io.vantage.testbed;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.vantage.server.ReplicaServer;
+import io.vantage.server.api.Key;
+import io.vantage.server.api.cluster.ConfigurationApi;
+import io.vantage.server.api.cluster.ConfigurationApi.ConfigurationRequest;
+import io.vantage.server.api.cluster.HealthApi.HealthResponse;
 import io.vantage.server.cli.Main;
 import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.cli.cluster.SingleReplica;
+import io.vantage.server.client.ApiClient;
 import io.vantage.server.config.LoggingSetup;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.LocalReplica;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedNetwork;
+import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.topology.Topologies;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,46 +29,90 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
- * Loads the classes that replicas and commands need, so that {@code scripts/warm-up} can put them
- * into a class data sharing archive, which speeds up the start of the JVM. Two replicas briefly
- * control a small network. Then one of them is restarted, gets a rule, and is queried with the list
- * commands.
+ * Trains the JVM's ahead-of-time caches for {@code scripts/warm-up}. Two JVMs record what they load
+ * and compile: a replica, and one that runs the usual commands. This process plays a second replica
+ * and a small network, so that the recorded replica both leads and follows.
  */
 @Command(name = "warm-up", hidden = true)
 final class WarmUpCommand implements Callable<Integer> {
-  private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
-  private static final int ROUNDS = 3;
-  private static final List<String> LIST_COMMANDS =
-      List.of("replica", "partition", "switch", "link", "host", "flow", "group", "meter", "app");
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String HOST = "127.0.0.1";
+  private static final int WRITES = 200;
+  private static final int RULES = 300;
 
-  private final List<Map<String, ?>> members = List.of(member("r1"), member("r2"));
+  /** The pings after these commands are served by {@code reactive}. */
+  private static final List<String> COMMANDS =
+      List.of(
+          "flow add 1 priority=7,ip,nw_dst=192.0.2.1,actions=drop",
+          "flow add 2 --file rules.txt --wait ADDED",
+          "flow list",
+          "flow list --json",
+          "flow remove 2 --file rules.txt",
+          "leader transfer p1 r2",
+          "leader transfer p1 r1",
+          "topology",
+          "trace 10.0.0.1 10.0.0.2",
+          "port counters",
+          "seer status",
+          "export",
+          "alarm list",
+          "app list",
+          "group list",
+          "host list",
+          "intent list",
+          "link list",
+          "partition list",
+          "port list",
+          "replica list",
+          "switch list",
+          "app stop forwarding",
+          "app start reactive");
+
+  @Option(names = "--commands", description = "Only runs the commands, with this URL.")
+  private Optional<String> commandsUrl = Optional.empty();
 
   @Override
-  public Integer call() throws IOException {
-    run("--help");
-    try (Scratch scratch = Scratch.inMemory("vantage-warm-up");
-        ReplicaServer first = start("r1", scratch.path())) {
-      try (ReplicaServer second = start("r2", scratch.path())) {
-        pingThrough(ready(first), ready(second));
-      }
-      try (ReplicaServer second = start("r2", scratch.path())) {
-        runCommands(ready(second));
+  public Integer call() throws IOException, InterruptedException {
+    if (commandsUrl.isPresent()) {
+      COMMANDS.forEach(command -> run(command + " --url " + commandsUrl.get()));
+      return ExitCode.OK;
+    }
+    List<Map<String, ?>> members = List.of(member("r1"), member("r2"));
+    try (Scratch scratch = Scratch.inMemory("vantage-warm-up")) {
+      LocalReplica recorded = new LocalReplica(1, scratch.path());
+      ReplicaSettings first = configure("r1", members, recorded.configFile());
+      ReplicaSettings second = configure("r2", members, scratch.path().resolve("r2.conf"));
+      Process replica =
+          start(
+              ReplicaProcess.commandWith(
+                  ProcessHandle.current(), recorded, ReplicaProcess.Jit.RECORDING, List.of()),
+              scratch.path());
+      LoggingSetup.apply(second.replica(), second.logging(), false);
+      try (ReplicaServer other = new ReplicaServer(second)) {
+        other.start();
+        train(List.of(first, second), scratch.path());
+        replica.destroy();
+        checkState(replica.waitFor(TIMEOUT), "the replica does not stop");
+      } finally {
+        replica.destroyForcibly();
       }
     }
     return ExitCode.OK;
   }
 
   private static Map<String, ?> member(String name) {
-    return Map.of("id", name, "host", "127.0.0.1", "port", SingleReplica.freePort());
+    return Map.of("id", name, "host", HOST, "port", SingleReplica.freePort());
   }
 
-  private ReplicaServer start(String name, Path directory) throws IOException {
+  private static ReplicaSettings configure(String name, List<Map<String, ?>> members, Path file)
+      throws IOException {
     Map<String, ?> values =
         Map.of(
             "replica",
@@ -68,51 +122,76 @@ final class WarmUpCommand implements Callable<Integer> {
             "data-directory",
             name,
             "openflow.port",
-            0,
+            SingleReplica.freePort(),
             "http.port",
-            0,
+            SingleReplica.freePort(),
             "credentials",
             "credentials",
             "apps",
             LocalCluster.DEFAULT_APPS,
             "logging.directory",
             ".");
-    Path file = Files.writeString(directory.resolve(name + ".conf"), SettingsReader.text(values));
-    ReplicaSettings settings = SettingsReader.read(file);
-    LoggingSetup.apply(settings.replica(), settings.logging(), false);
-    ReplicaServer server = new ReplicaServer(settings);
-    server.start();
-    return server;
+    return SettingsReader.read(Files.writeString(file, SettingsReader.text(values)));
   }
 
-  private static ReplicaServer ready(ReplicaServer replica) {
-    replica.ready().orTimeout(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
-    return replica;
+  private static Process start(List<String> command, Path directory) throws IOException {
+    return new ProcessBuilder(command).directory(directory.toFile()).inheritIO().start();
   }
 
-  private static void pingThrough(ReplicaServer... replicas) {
+  private static void train(List<ReplicaSettings> replicas, Path directory)
+      throws IOException, InterruptedException {
+    String url = "http://" + HOST + ":" + replicas.getFirst().http().port();
+    ClusterProcesses.await(
+        "the replica",
+        TIMEOUT,
+        () -> ApiClient.health(url).filter(HealthResponse::ready).isPresent());
     List<InetSocketAddress> controllers =
-        Stream.of(replicas)
-            .map(each -> new InetSocketAddress("127.0.0.1", each.openflowPort()))
-            .toList();
-    try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4"), controllers)) {
-      for (int round = 0; round < ROUNDS; round++) {
-        network.pingAll();
+        replicas.stream().map(it -> new InetSocketAddress(HOST, it.openflow().port())).toList();
+    try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4,2"), controllers)) {
+      ConfigurationApi configuration =
+          new ApiClient(List.of(url), TIMEOUT).of(ConfigurationApi.class);
+      for (int i = 0; i < WRITES; i++) {
+        configuration.putConfiguration(
+            new Key("warm-up." + i), Optional.empty(), new ConfigurationRequest("value"));
       }
+      ClusterProcesses.await(
+          "the network", TIMEOUT, () -> network.pingAll().unanswered().isEmpty());
+      runCommands(url, directory);
+      network.pingAll();
     }
   }
 
-  private static void runCommands(ReplicaServer replica) {
-    String url = " --url http://127.0.0.1:" + replica.httpPort();
-    run("flow add 1 priority=7,ip,nw_dst=192.0.2.1,actions=drop" + url);
-    LIST_COMMANDS.forEach(list -> run(list + " list" + url));
+  private static void runCommands(String url, Path directory)
+      throws IOException, InterruptedException {
+    Files.write(
+        directory.resolve("rules.txt"),
+        IntStream.rangeClosed(1, RULES)
+            .mapToObj(port -> "table=1,tcp,nw_dst=192.0.2.1,tp_dst=" + port + ",actions=output:1")
+            .toList());
+    String home = System.getProperty("vantage.home");
+    Process commands =
+        start(
+            List.of(
+                "bash",
+                home + "/scripts/run-java",
+                "record-command",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ReplicaProcess.MAIN_CLASS,
+                "warm-up",
+                "--commands=" + url),
+            directory);
+    try {
+      checkState(commands.waitFor(TIMEOUT) && commands.exitValue() == 0, "a command has failed");
+    } finally {
+      commands.destroyForcibly();
+    }
   }
 
   private static void run(String command) {
     PrintWriter nowhere = new PrintWriter(PrintWriter.nullWriter());
     String[] words = command.split(" ");
-    if (Main.commandLine(words).setOut(nowhere).execute(words) != ExitCode.OK) {
-      throw new IllegalStateException("'vantage " + command + "' failed");
-    }
+    int code = Main.commandLine(words).setOut(nowhere).execute(words);
+    checkState(code == ExitCode.OK, "'vantage %s' failed", command);
   }
 }

@@ -24,7 +24,10 @@ public final class ReplicaProcess {
     OPTIMIZING("local-replica"),
 
     /** Only the quick compiler, for replicas that share a machine with switches and hosts. */
-    QUICK("quick-replica");
+    QUICK("quick-replica"),
+
+    /** The quick compiler, in a JVM that records the ahead-of-time cache of all replicas. */
+    RECORDING("record-replica");
 
     private final String workload;
 
