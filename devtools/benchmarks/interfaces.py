@@ -39,9 +39,9 @@ TASKS = (
     Task("flow list 1", "GET switches/1/flows", "flows(1)"),
     Task(f"flow add 1 {RULE}", f'POST switches/1/flows/text {{"text": "{RULE}"}}'),
     Task("group list", "GET groups", "groups()"),
-    Task("port counters 1", "GET switches/1/ports/counters", "counters(1)"),
+    Task("port counters 1", "GET counters?dpid=1&seconds=1", "counters(1, 1)"),
     Task("link paths 1 3", "GET paths/alternatives?from=1&to=3", "paths(1, 3)"),
-    Task("trace 10.0.0.1 10.0.0.2", "GET trace?from=10.0.0.1&to=10.0.0.2", "trace('10.0.0.1', '10.0.0.2')"),
+    Task("trace --passive h1 h2", "GET trace?from=h1&to=h2"),
     Task("intent list", "GET intents", "intents()"),
     Task("app list", "GET apps"),
     Task("app start forwarding", 'PUT apps/forwarding/state {"state": "running"}'),
@@ -69,7 +69,7 @@ def _time_task(vantage: Vantage, task: Task) -> Figures:
     environment = {**os.environ, "PYTHONPATH": str(vantage.checkout / "python/src")}
 
     def run(*command: object) -> None:
-        subprocess.run([*map(str, command)], env=environment, stdout=subprocess.DEVNULL, check=True, timeout=120)
+        subprocess.run([*map(str, command)], env=environment, capture_output=True, check=True, timeout=120)
 
     yield "REST", _millis(lambda: vantage.call(f"/api/v1/{path}", method, body[0].encode() if body else None))
     yield "Python", _millis(lambda: run(sys.executable, "-c", f"import vantage_sdn; vantage_sdn.Client().{call}"))

@@ -72,7 +72,7 @@ class PackagesTest(unittest.TestCase):
         self.sh("systemctl stop vantage; mv /opt/vantage ~student/'my tools'")
 
         vantage = "env VANTAGE_OPTS=-XX:TieredStopAtLevel=1 ~student/'my tools/vantage'"
-        self.sh(f"{vantage} warm-up; test -s ~student/*/target/vantage.jsa")
+        self.sh(f"{vantage} warm-up; test -s ~student/*/target/replica.aot")
         self.assertIn('"name" : "netty-handler"', self.sh(f"{vantage} sbom"))
         self.assertIn("needs the sources", self.sh(f"{vantage} test", code=1))
         self.sh(f"{STUDENT} {vantage} run >/tmp/run 2>&1 & " + until("grep ^ready /tmp/run"))
@@ -80,13 +80,13 @@ class PackagesTest(unittest.TestCase):
         self.assertIn("Open vSwitch in Mininet", self.sh(f"{vantage} demo --topology linear,3"))
 
     def check_shell(self) -> None:
-        """Help, completion and the class archive are there, and nothing runs."""
+        """Help, completion and the JVM's caches are there, and nothing runs."""
         self.assertEqual(self.sh("systemctl is-enabled vantage", code=1), "disabled")
         self.assertEqual(self.sh("systemctl is-active vantage", code=3), "inactive")
         manual = self.sh("dpkg-deb --fsys-tarfile *.deb | tar -xO --wildcards '*/vantage-flow-add.1.gz' | zcat")
         self.assertIn(r"\-\-priority", manual)  # from the package: images of containers drop man pages
         self.sh("source /usr/share/bash-completion/completions/vantage; complete -p vantage")
-        self.sh("test -s /usr/share/vantage/target/vantage.jsa")
+        self.sh("test -s /usr/share/vantage/target/replica.aot")
         self.assertEqual(self.sh("vantage docs"), "file:///usr/share/doc/vantage/html/index.html")
 
     def check_python(self) -> None:
@@ -110,7 +110,7 @@ class PackagesTest(unittest.TestCase):
         """The service restarts, with its data and its edited configuration."""
         self.sh("vantage seer strategy rtt-only; echo '# mine' >>/etc/vantage/vantage.conf")
         process = self.sh("systemctl show -p MainPID vantage")
-        # Without the right to make namespaces, as in Docker, the package goes without its class archive.
+        # Without the right to make namespaces, as in Docker, the package goes without the JVM's caches.
         self.sh("setpriv --bounding-set -sys_admin dpkg -i vantage_*.deb; grep '# mine' /etc/vantage/vantage.conf")
         self.assertNotEqual(self.sh("systemctl show -p MainPID vantage"), process)
         self.sh(until("vantage seer strategy | grep 'strategy rtt-only'"))

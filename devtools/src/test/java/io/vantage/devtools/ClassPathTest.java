@@ -45,18 +45,19 @@ class ClassPathTest {
   }
 
   /**
-   * Returns the system properties of a command's JVM. With {@code -Xshare:on}, the JVM fails if the
-   * class archive does not match its class path, instead of silently starting more slowly.
+   * Returns the system properties of a command's JVM. With {@code -XX:AOTMode=on}, the JVM fails if
+   * its cache does not match its class path, instead of silently starting more slowly.
    */
   private static List<String> properties(String command) throws IOException, InterruptedException {
     Path home = Path.of(System.getProperty("vantage.home"));
     ProcessBuilder launcher =
         new ProcessBuilder(home.resolve("vantage").toString(), command, "--help");
-    launcher.environment().put("VANTAGE_OPTS", "-XshowSettings:properties -Xshare:on");
+    launcher.environment().put("VANTAGE_OPTS", "-XshowSettings:properties -XX:AOTMode=on");
     Process process = launcher.redirectErrorStream(true).start();
     List<String> lines = process.inputReader().lines().map(String::strip).toList();
     assertThat(process.waitFor()).as("%s", lines).isZero();
-    assertThat(home.resolve("target/vantage.jsa")).exists();
+    assertThat(home.resolve("target/replica.aot")).exists();
+    assertThat(home.resolve("target/command.aot")).exists();
     return lines;
   }
 }

@@ -129,7 +129,10 @@ public final class RuleText {
 
   /** Formats a rule so that {@code ovs-ofctl add-flow} can read it too. */
   public static String forOfctl(FlowRule rule) {
-    return text(rule).replaceFirst("allow$", "goto_table:" + FlowRule.ALLOW);
+    String text = text(rule);
+    return text.endsWith("allow")
+        ? text.substring(0, text.lastIndexOf("allow")) + "goto_table:" + FlowRule.ALLOW
+        : text;
   }
 
   /** Formats a rule so that {@link #parse} can read it. */

@@ -17,6 +17,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Purpose;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -113,7 +114,7 @@ public final class Names {
    * s1-eth2} or {@code core/uplink}.
    */
   public String insertInto(String text) {
-    if (text.length() < ID_DIGITS) {
+    if (!hasDigitsOfId(text)) {
       return text;
     }
     return ID_IN_TEXT
@@ -128,6 +129,15 @@ public final class Names {
         });
   }
 
+  /** Saves the search with a pattern, which takes much of the time of printing a long table. */
+  private static boolean hasDigitsOfId(String text) {
+    int digits = 0;
+    for (int i = 0; i < text.length() && digits < ID_DIGITS; i++) {
+      digits = HexFormat.isHexDigit(text.charAt(i)) ? digits + 1 : 0;
+    }
+    return digits == ID_DIGITS;
+  }
+
   /**
    * Does what {@link #insertInto(String)} does, and also replaces the MAC addresses of hosts,
    * except those in a match.
@@ -138,6 +148,9 @@ public final class Names {
 
   /** Returns a rule whose purpose has names in place of the IDs of hosts, switches and ports. */
   public FlowRule insertInto(FlowRule rule) {
+    if (rule.purpose().text().isEmpty()) {
+      return rule;
+    }
     String text = insertWithHostsInto(rule.purpose().text());
     return text.equals(rule.purpose().text())
         ? rule

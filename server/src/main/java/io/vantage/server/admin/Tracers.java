@@ -3,12 +3,15 @@ package io.vantage.server.admin;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.segments.Segments;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.Trace;
+import io.vantage.model.DatapathId;
+import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.GatewayMode;
@@ -20,6 +23,7 @@ import io.vantage.server.apps.supervisor.DesiredApp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Creates the packet tracers for traces and for tests of policies. */
@@ -44,13 +48,19 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
    * reading unless {@code fresh} is set.
    */
   public PacketTracer ofRulesOnSwitches(boolean fresh) {
+    Predicate<DatapathId> isSmall = dpid -> state.view().flowCount(dpid) < MANY_RULES;
+    ReadAhead<List<FlowCounters>> rules =
+        new ReadAhead<>(
+            Sets.filter(state.topology().connected(), isSmall::test),
+            batch ->
+                Maps.transformValues(
+                    onSwitches.read(batch, /* wantsFresh= */ true).bySwitch(), Counters::items),
+            dpid -> onSwitches.read(Set.of(dpid), fresh || isSmall.test(dpid)).on(dpid).toList());
     return PacketTracer.ofSwitches(
             state.view(),
             anAppForwards(),
             dpid ->
-                onSwitches
-                    .read(Set.of(dpid), fresh || state.view().flowCount(dpid) < MANY_RULES)
-                    .on(dpid)
+                rules.of(dpid).stream()
                     .filter(FlowCounters::isFullyDecoded)
                     .map(flow ->
                         flow.rule().toBuilder()

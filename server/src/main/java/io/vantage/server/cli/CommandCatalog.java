@@ -1,5 +1,8 @@
 package io.vantage.server.cli;
 
+import static java.util.Comparator.comparing;
+
+import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import io.vantage.server.cli.apps.AppCommands;
@@ -168,10 +171,12 @@ final class CommandCatalog {
   static Optional<Class<?>> find(String word) {
     String name = expand(word, Optional.empty()).get(0);
     Predicate<Class<?>> hasName = type -> type.getAnnotation(Command.class).name().equals(name);
-    // The commands of other modules come last, because the search for them opens every jar.
+    // Reading annotations is slow, so a class with the name of the command is tried first. The
+    // commands of other modules come last, because the search for them opens every jar.
     return Stream.concat(
             Stream.of(CompletionCommand.class),
             Stream.of(CommandGroup.values()).flatMap(group -> builtIn(group).stream()))
+        .sorted(comparing(type -> !Ascii.toLowerCase(type.getSimpleName()).startsWith(name)))
         .filter(hasName)
         .findFirst()
         .or(() -> all().stream().filter(hasName).findFirst());

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
@@ -29,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleDeserializers;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import tools.jackson.databind.ser.std.StdSerializer;
 
 /**
@@ -124,7 +126,10 @@ public final class Types {
         new StdSerializer<T>(type) {
           @Override
           public void serialize(T value, JsonGenerator json, SerializationContext all) {
-            all.writeValue(json, writer.apply(value));
+            switch (writer.apply(value)) {
+              case String text -> json.writeString(text);
+              case Object other -> all.writeValue(json, other);
+            }
           }
         });
   }
@@ -138,7 +143,11 @@ public final class Types {
     return new StdDeserializer<T>(type) {
       @Override
       public T deserialize(JsonParser json, DeserializationContext context) {
-        return parser.apply(context.readTree(json));
+        // Most values are strings, and a tree costs a search for its deserializer.
+        return parser.apply(
+            json.hasToken(JsonToken.VALUE_STRING)
+                ? StringNode.valueOf(json.getString())
+                : context.readTree(json));
       }
     };
   }

@@ -1,11 +1,9 @@
 package io.vantage.server.cli.base;
 
-import com.google.common.base.Strings;
 import com.google.common.primitives.Ints;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -16,7 +14,7 @@ import java.util.stream.Stream;
 public final class Table {
   private static final int DEFAULT_WIDTH = 120;
   private static final int MIN_WRAPPED_WIDTH = 16;
-  private static final String GAP = "  ";
+  private static final int GAP = 2;
 
   private final List<List<String>> rows = new ArrayList<>();
 
@@ -47,7 +45,7 @@ public final class Table {
         IntStream.range(0, rows.get(0).size())
             .map(column -> shown.stream().mapToInt(row -> row.get(column).length()).max().orElse(0))
             .toArray();
-    while (IntStream.of(widths).sum() + GAP.length() * (widths.length - 1) > maxWidth
+    while (IntStream.of(widths).sum() + GAP * (widths.length - 1) > maxWidth
         && Ints.max(widths) > MIN_WRAPPED_WIDTH) {
       widths[Ints.indexOf(widths, Ints.max(widths))]--;
     }
@@ -58,16 +56,23 @@ public final class Table {
   }
 
   private static void printRow(List<String> rest, int[] widths, StringBuilder out) {
-    do {
-      StringJoiner line = new StringJoiner(GAP);
+    boolean hasMore = true;
+    while (hasMore) {
+      hasMore = false;
+      int columnStart = out.length();
       for (int column = 0; column < widths.length; column++) {
         String cell = rest.get(column);
         int end = lineEnd(cell, widths[column]);
-        line.add(Strings.padEnd(cell.substring(0, end), widths[column], ' '));
+        String part = cell.substring(0, end).stripTrailing();
+        if (!part.isEmpty()) {
+          out.repeat(' ', columnStart - out.length()).append(part);
+        }
+        columnStart += widths[column] + GAP;
         rest.set(column, cell.substring(end).stripLeading());
+        hasMore |= !rest.get(column).isEmpty();
       }
-      out.append(line.toString().stripTrailing()).append('\n');
-    } while (!rest.stream().allMatch(String::isEmpty));
+      out.append('\n');
+    }
   }
 
   /** Returns where to break a cell, if possible after a comma or a word. */
