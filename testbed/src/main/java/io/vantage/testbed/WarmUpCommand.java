@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,7 +46,8 @@ import picocli.CommandLine.Option;
 final class WarmUpCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String HOST = "127.0.0.1";
-  private static final int WRITES = 200;
+  private static final int WRITES = 150;
+  private static final int CLIENTS = 4;
   private static final int RULES = 300;
 
   /** The pings after these commands are served by {@code reactive}. */
@@ -147,17 +150,26 @@ final class WarmUpCommand implements Callable<Integer> {
         () -> ApiClient.health(url).filter(HealthResponse::ready).isPresent());
     List<InetSocketAddress> controllers =
         replicas.stream().map(it -> new InetSocketAddress(HOST, it.openflow().port())).toList();
-    try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4,2"), controllers)) {
-      ConfigurationApi configuration =
-          new ApiClient(List.of(url), TIMEOUT).of(ConfigurationApi.class);
-      for (int i = 0; i < WRITES; i++) {
-        configuration.putConfiguration(
-            new Key("warm-up." + i), Optional.empty(), new ConfigurationRequest("value"));
+    try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("ring,4,3"), controllers)) {
+      for (ReplicaSettings leader : replicas) {
+        run("leader transfer system %s --url %s".formatted(leader.replica(), url));
+        write(new ApiClient(List.of(url), TIMEOUT).of(ConfigurationApi.class));
       }
       ClusterProcesses.await(
           "the network", TIMEOUT, () -> network.pingAll().unanswered().isEmpty());
       runCommands(url, directory);
       network.pingAll();
+    }
+  }
+
+  /** Several clients write at once, so that their changes are batched. */
+  private static void write(ConfigurationApi configuration) {
+    try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
+      for (int i = 0; i < WRITES; i++) {
+        Key key = new Key("warm-up." + i);
+        ConfigurationRequest value = new ConfigurationRequest(Long.toString(System.nanoTime()));
+        clients.execute(() -> configuration.putConfiguration(key, Optional.empty(), value));
+      }
     }
   }
 
