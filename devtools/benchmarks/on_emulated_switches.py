@@ -34,7 +34,7 @@ def idle_cost(vantage: Vantage, ring: Switches, seconds: float) -> tuple[float, 
 
 def idle(vantage: Vantage, seconds: float, replicas: int, switches: int) -> Figures:
     """3 and 7 replicas with 34 and 1,000 idle switches"""
-    with Switches(switches, vantage.hosts) as ring:
+    with Switches(switches, vantage.hosts):
         await_ring(vantage, switches, pause=2)
         time.sleep(2 * seconds)
         for kind, cost in _costs_per_second(vantage, lambda: time.sleep(seconds)).items():

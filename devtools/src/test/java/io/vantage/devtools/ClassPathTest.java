@@ -1,16 +1,22 @@
 package io.vantage.devtools;
 
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.server.cli.cluster.ReplicaProcess;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the class paths of the JVMs that the launcher starts. */
+/** Checks the class paths and the caches of the JVMs that the launcher starts. */
 @Tag("processes")
 class ClassPathTest {
   private static final String TOOLS = "(testbed|simulator|byte-buddy)-.*";
@@ -35,6 +41,33 @@ class ClassPathTest {
   void shouldTellCommandsTheClassPathOfTheReplicasThatTheyStart() throws Exception {
     assertThat(properties("cluster"))
         .anyMatch(line -> line.matches("vantage\\.replica\\.classpath = [^:]*/lib/\\*"));
+  }
+
+  @Test
+  void shouldStartAlthoughACacheIsDamaged(@TempDir Path copy) throws Exception {
+    Path home = Path.of(System.getProperty("vantage.home"));
+    for (String file : List.of("scripts/run-java", "target/command.aot")) {
+      Files.createDirectories(copy.resolve(file).getParent());
+      Files.copy(home.resolve(file), copy.resolve(file));
+    }
+    try (FileChannel cache = FileChannel.open(copy.resolve("target/command.aot"), WRITE)) {
+      cache.write(ByteBuffer.allocate(1 << 20), 5 << 20);
+    }
+    String classPath = home + "/target/lib/*:" + home + "/target/tools/*";
+    ProcessBuilder java =
+        new ProcessBuilder(
+            "bash",
+            "scripts/run-java",
+            "command",
+            "-cp",
+            classPath,
+            ReplicaProcess.MAIN_CLASS,
+            "--version");
+    java.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    Process process = java.directory(copy.toFile()).redirectErrorStream(true).start();
+
+    assertThat(process.inputReader().readAllAsString()).startsWith("vantage ");
+    assertThat(process.waitFor()).isZero();
   }
 
   private static List<String> jars(String command) throws Exception {

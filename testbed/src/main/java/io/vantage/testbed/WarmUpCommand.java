@@ -42,7 +42,10 @@ import picocli.CommandLine.Option;
  * and compile: a replica, and one that runs the usual commands. This process plays a second replica
  * and a small network, so that the recorded replica both leads and follows.
  */
-@Command(name = "warm-up", hidden = true)
+@Command(
+    name = "warm-up",
+    description = "Trains Java, so that replicas are fast sooner.",
+    hidden = true)
 final class WarmUpCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String HOST = "127.0.0.1";
@@ -78,7 +81,8 @@ final class WarmUpCommand implements Callable<Integer> {
           "app stop forwarding",
           "app start reactive");
 
-  @Option(names = "--commands", description = "Only runs the commands, with this URL.")
+  /** Makes this JVM the one that runs the commands, against this URL. */
+  @Option(names = "--commands", hidden = true)
   private Optional<String> commandsUrl = Optional.empty();
 
   @Override

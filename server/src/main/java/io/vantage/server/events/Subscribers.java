@@ -11,7 +11,7 @@ import io.vantage.server.api.ApiException;
 import io.vantage.server.api.events.EventApi;
 import io.vantage.server.api.events.EventType;
 import io.vantage.server.http.ConcurrencyLimit;
-import io.vantage.server.http.Exchange;
+import io.vantage.server.http.HttpExchange;
 import io.vantage.server.http.ResponseStream;
 import java.io.InputStream;
 import java.time.Duration;
@@ -87,7 +87,7 @@ public final class Subscribers implements AutoCloseable {
   }
 
   /** Returns the API for one request. It responds to that request with an endless stream. */
-  public EventApi serve(Exchange exchange) {
+  public EventApi serve(HttpExchange exchange) {
     return (types, partition, dpid, from, last) -> {
       Set<PartitionId> known = cluster.partitions().keySet();
       if (partition.isPresent() && !known.contains(partition.get())) {
@@ -133,7 +133,7 @@ public final class Subscribers implements AutoCloseable {
     }
   }
 
-  private synchronized void open(Exchange exchange, EventCursor cursor) {
+  private synchronized void open(HttpExchange exchange, EventCursor cursor) {
     if (thread.isShutdown()) {
       throw ApiException.unavailable("the replica is stopping");
     }

@@ -32,7 +32,7 @@ public final class Auditor {
 
   private final AuditLog log;
   private final ReplicaId local;
-  private final BiFunction<Exchange, byte[], byte[]> withoutSecrets;
+  private final BiFunction<HttpExchange, byte[], byte[]> withoutSecrets;
 
   /** The captures that were recorded lately, each as the name of the token and the switch. */
   private final Cache<String, Boolean> captures =
@@ -47,14 +47,14 @@ public final class Auditor {
    * @param withoutSecrets returns what may be recorded of a request's body
    */
   public Auditor(
-      AuditLog log, ReplicaId local, BiFunction<Exchange, byte[], byte[]> withoutSecrets) {
+      AuditLog log, ReplicaId local, BiFunction<HttpExchange, byte[], byte[]> withoutSecrets) {
     this.withoutSecrets = withoutSecrets;
     this.log = log;
     this.local = local;
   }
 
   /** Returns a function that records the request, given its status. */
-  public IntConsumer begin(Exchange exchange, byte[] body) {
+  public IntConsumer begin(HttpExchange exchange, byte[] body) {
     Optional<Token> caller = exchange.caller();
     IntConsumer entry = entryOf(exchange, caller, body);
     if (!exchange.path().endsWith("/capture")) {
@@ -72,7 +72,7 @@ public final class Auditor {
     };
   }
 
-  private IntConsumer entryOf(Exchange exchange, Optional<Token> caller, byte[] body) {
+  private IntConsumer entryOf(HttpExchange exchange, Optional<Token> caller, byte[] body) {
     String from = InetAddresses.toAddrString(exchange.connection.remote.getAddress());
     String method = exchange.method();
     String path =
@@ -95,7 +95,7 @@ public final class Auditor {
   }
 
   /** Records a refused request, unless it is a read without a token. */
-  public void refused(Exchange exchange, int status) {
+  public void refused(HttpExchange exchange, int status) {
     boolean notable =
         !exchange.method().equals("GET")
             || exchange.header(Authenticator.AUTHORIZATION).isPresent();

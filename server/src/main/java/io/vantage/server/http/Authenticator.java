@@ -52,7 +52,7 @@ public final class Authenticator {
    * Runs an action for a request whose bearer token comes from a login link, and records the
    * request in the audit log.
    */
-  public <T> T withLoginLink(Exchange exchange, Function<Token, T> action) {
+  public <T> T withLoginLink(HttpExchange exchange, Function<Token, T> action) {
     try {
       Token link = authenticate(exchange);
       if (link.kind() != TokenKind.LINK) {
@@ -69,7 +69,7 @@ public final class Authenticator {
   }
 
   /** Refuses a request whose token does not have the role that its route requires. */
-  public void authorize(Exchange exchange, MinimumRole route) {
+  public void authorize(HttpExchange exchange, MinimumRole route) {
     Role minimumRole = route.role;
     if (minimumRole == Role.ANYONE) {
       return;
@@ -125,7 +125,7 @@ public final class Authenticator {
   }
 
   /** Validates the token of a request, and stores it as the caller of the request. */
-  private Token authenticate(Exchange exchange) {
+  private Token authenticate(HttpExchange exchange) {
     String header = exchange.header(AUTHORIZATION).orElse("");
     if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       throw ApiException.unauthorized(

@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A request whose body has arrived completely. */
-public record HttpRequest(Exchange exchange, byte[] bytes, Route route)
+public record HttpRequest(HttpExchange exchange, byte[] bytes, Route route)
     implements Operation.Request {
   /**
    * Limits a parsed body to about 50 MB of memory, because each JSON token takes up to 50 bytes.

@@ -58,10 +58,10 @@ public final class HttpServer implements AutoCloseable {
           new DefaultThreadFactory("http-net", /* daemon= */ true),
           NioIoHandler.newFactory());
   private final ExecutorService workers = newWorkers();
-  private final Connection.Limits connections = new Connection.Limits();
+  private final ClientConnection.Limits connections = new ClientConnection.Limits();
   private final SharedLimit requestMemory = newMemoryLimit();
   private final ResponseSender responses = new ResponseSender(newMemoryLimit(), workers);
-  private final Routes routes = new Routes();
+  private final RouteTable routes = new RouteTable();
   private final SourceCheck sources;
   private final Channel listener;
 
@@ -81,14 +81,14 @@ public final class HttpServer implements AutoCloseable {
       Predicate<String> isOwnName,
       Predicate<String> isTrustedOrigin,
       Optional<Supplier<SslContext>> tls,
-      Consumer<Routes> handlers) {
+      Consumer<RouteTable> handlers) {
     this.sources = new SourceCheck(isOwnName, isTrustedOrigin);
     handlers.accept(routes);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
             .channel(NioServerSocketChannel.class)
-            .option(ChannelOption.SO_BACKLOG, Connection.MAX_CONNECTIONS)
+            .option(ChannelOption.SO_BACKLOG, ClientConnection.MAX_CONNECTIONS)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(
                 new ChannelInitializer<SocketChannel>() {
@@ -138,7 +138,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private void accept(SocketChannel channel, Optional<Supplier<SslContext>> tls) {
-    Connection connection = new Connection(channel, connections);
+    ClientConnection connection = new ClientConnection(channel, connections);
     channel.pipeline().addLast(connection);
     tls.ifPresent(current -> channel.pipeline().addLast(new OptionalSslHandler(current.get())));
     HttpDecoderConfig limits =
@@ -154,7 +154,7 @@ public final class HttpServer implements AutoCloseable {
             new RequestReader(connection, requestMemory, workers, this::serve));
   }
 
-  private void serve(Exchange exchange) {
+  private void serve(HttpExchange exchange) {
     var _ =
         CompletableFuture.completedFuture(exchange)
             .thenCompose(this::handle)
@@ -166,7 +166,7 @@ public final class HttpServer implements AutoCloseable {
             });
   }
 
-  private CompletableFuture<Void> handle(Exchange exchange) {
+  private CompletableFuture<Void> handle(HttpExchange exchange) {
     if (exchange.head.decoderResult().cause() instanceof Throwable cause) {
       throw unreadable(cause);
     }

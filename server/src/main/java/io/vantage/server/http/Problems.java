@@ -23,9 +23,9 @@ final class Problems {
   private Problems() {}
 
   /** Sets the response to a failed request. */
-  static void respond(Exchange exchange, Throwable failure) {
+  static void respond(HttpExchange exchange, Throwable failure) {
     ApiException error = toApiException(Async.unwrap(failure), exchange);
-    if (exchange.content() instanceof Exchange.Open) {
+    if (exchange.content() instanceof HttpExchange.Open) {
       return; // The response has begun.
     }
     int status = error.status();
@@ -44,7 +44,7 @@ final class Problems {
     exchange.respond("application/problem+json", Json.write(problem));
   }
 
-  private static ApiException toApiException(Throwable failure, Exchange exchange) {
+  private static ApiException toApiException(Throwable failure, HttpExchange exchange) {
     return switch (failure) {
       case ApiException known -> known;
       case CommandRejectedException rejected -> ApiException.conflict(rejected.getMessage());

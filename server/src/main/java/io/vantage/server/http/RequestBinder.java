@@ -44,21 +44,21 @@ public final class RequestBinder {
           int offset) {}
 
   final Operation operation;
-  private final Function<Exchange, ?> resource;
+  private final Function<HttpExchange, ?> resource;
 
   /**
    * Creates the binder of an operation.
    *
    * @param resource returns the object that implements the operation for a request
    */
-  RequestBinder(Operation operation, Function<Exchange, ?> resource) {
+  RequestBinder(Operation operation, Function<HttpExchange, ?> resource) {
     this.operation = operation;
     this.resource = resource;
     operation.list().ifPresent(name -> operation.with(Page.class));
   }
 
   /** Serves an API without authentication and limits, as a tool on the local machine may. */
-  public static <T> void serveAll(Routes routes, Class<T> api, T resource) {
+  public static <T> void serveAll(RouteTable routes, Class<T> api, T resource) {
     for (Operation operation :
         new Document("", "", Json.TYPES, ProblemDetails.class).add("", api)) {
       RequestBinder binder = new RequestBinder(operation, _ -> resource);
@@ -80,7 +80,7 @@ public final class RequestBinder {
   }
 
   /** Returns the arguments in a request. Fails with a list of all errors if it is invalid. */
-  Object[] bind(Exchange exchange, byte[] body, Aliases aliases) {
+  Object[] bind(HttpExchange exchange, byte[] body, Aliases aliases) {
     List<FieldError> errors = new ArrayList<>();
     Object[] arguments =
         operation.read(new HttpRequest(exchange, body, operation.route), aliases, errors);
@@ -89,7 +89,7 @@ public final class RequestBinder {
   }
 
   /** Calls the operation and sets the response. An event stream writes its own response. */
-  void call(Exchange exchange, Object[] arguments) throws Exception {
+  void call(HttpExchange exchange, Object[] arguments) throws Exception {
     Object result = operation.call(resource.apply(exchange), arguments);
     if (result instanceof Tagged<?> tagged) {
       exchange.setHeader("ETag", tagged.tag());

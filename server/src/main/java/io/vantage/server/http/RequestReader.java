@@ -43,20 +43,23 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
     CLOSING
   }
 
-  private final Connection connection;
+  private final ClientConnection connection;
   private final SharedLimit bodyMemory;
   private final Executor workers;
-  private final Consumer<Exchange> server;
+  private final Consumer<HttpExchange> server;
 
   /** What the client has sent behind the current request. Reading pauses until it is served. */
   private final Queue<Object> pipelined = new ArrayDeque<>();
 
   private State state = State.IDLE;
-  private Exchange current;
+  private HttpExchange current;
   private boolean keepsAlive;
 
   RequestReader(
-      Connection connection, SharedLimit bodyMemory, Executor workers, Consumer<Exchange> server) {
+      ClientConnection connection,
+      SharedLimit bodyMemory,
+      Executor workers,
+      Consumer<HttpExchange> server) {
     this.connection = connection;
     this.bodyMemory = bodyMemory;
     this.workers = workers;
@@ -77,8 +80,8 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
 
   private void accept(Object message) {
     if (message instanceof HttpRequest head) {
-      RequestBody body = new RequestBody(head, connection, bodyMemory, workers);
-      current = new Exchange(head, body, connection, this);
+      IncomingBody body = new IncomingBody(head, connection, bodyMemory, workers);
+      current = new HttpExchange(head, body, connection, this);
       state = State.RECEIVING;
     }
     if (message instanceof HttpContent content) {
@@ -95,7 +98,7 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
   private void dispatch() {
     if (state == State.RECEIVING) {
       state = State.SERVING;
-      Exchange exchange = current;
+      HttpExchange exchange = current;
       workers.execute(() -> server.accept(exchange));
     }
   }
@@ -121,6 +124,9 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       end(head);
     } else {
       connection.channel.writeAndFlush(head, connection.channel.voidPromise());
+      if (connection.channel.isInputShutdown()) {
+        inputEnded();
+      }
     }
   }
 
@@ -175,15 +181,18 @@ final class RequestReader extends ChannelInboundHandlerAdapter {
       current.body.failIfAwaited(408, "the body has stopped arriving");
     } else if (event instanceof IdleStateEvent && state != State.RESPONDING) {
       var _ = context.close();
-    } else if (event instanceof ChannelInputShutdownEvent && !awaitsOneResponse()) {
-      connection.close();
+    } else if (event instanceof ChannelInputShutdownEvent) {
+      inputEnded();
     }
   }
 
   /** A client may close its direction after a request. During an event stream, it has left. */
-  private boolean awaitsOneResponse() {
-    return (state == State.SERVING && current.body.isComplete())
-        || (state == State.RESPONDING && !current.isEventStream());
+  private void inputEnded() {
+    if (state == State.SERVING) {
+      current.body.discard();
+    } else if (state != State.RESPONDING || current.isEventStream()) {
+      connection.close();
+    }
   }
 
   @Override

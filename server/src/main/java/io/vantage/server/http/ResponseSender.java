@@ -30,15 +30,15 @@ final class ResponseSender {
     this.workers = workers;
   }
 
-  void send(Exchange exchange) {
+  void send(HttpExchange exchange) {
     try {
       switch (exchange.content()) {
-        case Exchange.Bytes(byte[] all) when all.length < PART_BYTES -> exchange.send(all);
-        case Exchange.Bytes(byte[] all) ->
+        case HttpExchange.Bytes(byte[] all) when all.length < PART_BYTES -> exchange.send(all);
+        case HttpExchange.Bytes(byte[] all) ->
             sendInParts(exchange, new ByteArrayInputStream(all), all.length);
-        case Exchange.Generated(InputStream source, long retainedBytes) ->
+        case HttpExchange.Generated(InputStream source, long retainedBytes) ->
             sendInParts(exchange, source, retainedBytes);
-        case Exchange.Open _ -> {}
+        case HttpExchange.Open _ -> {}
       }
     } catch (IOException | RuntimeException e) {
       Problems.respond(exchange, e);
@@ -46,7 +46,7 @@ final class ResponseSender {
     }
   }
 
-  private void sendInParts(Exchange exchange, InputStream source, long retainedBytes)
+  private void sendInParts(HttpExchange exchange, InputStream source, long retainedBytes)
       throws IOException {
     byte[] first = source.readNBytes(PART_BYTES);
     if (first.length < PART_BYTES) {
@@ -64,7 +64,7 @@ final class ResponseSender {
   }
 
   private record Transfer(
-      Exchange exchange,
+      HttpExchange exchange,
       ResponseStream out,
       InputStream source,
       SharedLimit.Usage share,

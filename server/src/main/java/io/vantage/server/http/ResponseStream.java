@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** The body of a response that is sent in parts. It is thread-safe, and no method blocks. */
 public final class ResponseStream {
-  private final Connection connection;
+  private final ClientConnection connection;
   private final RequestReader reader;
 
-  ResponseStream(Connection connection, RequestReader reader) {
+  ResponseStream(ClientConnection connection, RequestReader reader) {
     this.connection = connection;
     this.reader = reader;
   }

@@ -82,14 +82,14 @@ public final class Router {
   private final RequestQueue reads = new RequestQueue("reads", MAX_QUEUED_READS);
   private final RequestQueue largeBodies = new RequestQueue("large bodies", MAX_QUEUED_LARGE);
   private final RequestQueue largeResponses = new RequestQueue("large responses", MAX_QUEUED_LARGE);
-  private final Routes routes;
+  private final RouteTable routes;
   private final Document document;
   private final ReplicatedState state;
   private final ClusterHealth health;
   private final Auditor auditor;
 
   public Router(
-      Routes routes,
+      RouteTable routes,
       Document document,
       ReplicatedState state,
       ClusterHealth health,
@@ -107,7 +107,7 @@ public final class Router {
   }
 
   /** Serves an API whose implementation needs the HTTP request, for example for the caller. */
-  public <T> void addPerRequest(String tag, Class<T> api, Function<Exchange, T> resource) {
+  public <T> void addPerRequest(String tag, Class<T> api, Function<HttpExchange, T> resource) {
     document.tag(tag, api.getAnnotation(Description.class).value());
     for (Operation operation : document.add(tag, api)) {
       RequestBinder binder = new RequestBinder(operation, resource);
@@ -115,7 +115,8 @@ public final class Router {
       if (reads && operation.route.replicated()) {
         operation.with(Freshness.class);
       }
-      Function<Exchange, CompletableFuture<Void>> handler = exchange -> receive(binder, exchange);
+      Function<HttpExchange, CompletableFuture<Void>> handler =
+          exchange -> receive(binder, exchange);
       var role =
           new Authenticator.MinimumRole(
               operation.role, operation.route.installsCode(), operation.route.monitorsOutages());
@@ -134,7 +135,7 @@ public final class Router {
    * Serves all methods at a path whose operations only an app knows. The handler gets the body, and
    * may block.
    */
-  public void addUntyped(String path, BiConsumer<Exchange, byte[]> handler) {
+  public void addUntyped(String path, BiConsumer<HttpExchange, byte[]> handler) {
     for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
       boolean changes = !method.equals("GET");
       routes.addAsync(
@@ -153,8 +154,10 @@ public final class Router {
     }
   }
 
-  /** Serves a WebSocket for operators. The handler must call {@link Exchange#upgrade}, or throw. */
-  public void addWebSocket(String path, Consumer<Exchange> handler) {
+  /**
+   * Serves a WebSocket for operators. The handler must call {@link HttpExchange#upgrade}, or throw.
+   */
+  public void addWebSocket(String path, Consumer<HttpExchange> handler) {
     routes.add(
         "GET",
         path,
@@ -166,7 +169,7 @@ public final class Router {
   }
 
   /** Serves a request once its body has arrived. A large request waits in a queue first. */
-  private CompletableFuture<Void> receive(RequestBinder binder, Exchange exchange) {
+  private CompletableFuture<Void> receive(RequestBinder binder, HttpExchange exchange) {
     Operation operation = binder.operation;
     Consumer<byte[]> serve = body -> serveAudited(binder, exchange, body);
     if (operation.route.large() && hasLargeResponse(exchange)) {
@@ -184,7 +187,7 @@ public final class Router {
                 : runNow(() -> serve.accept(body)));
   }
 
-  private CompletableFuture<Void> read(Exchange exchange, Runnable serve) {
+  private CompletableFuture<Void> read(HttpExchange exchange, Runnable serve) {
     Optional<Runnable> permit = reading.tryAcquire(exchange.caller());
     if (permit.isEmpty()) {
       return reads.run(serve);
@@ -202,14 +205,14 @@ public final class Router {
   }
 
   /** Health checks are never limited. Streams and slow requests have limits of their own. */
-  private static boolean isOrdinaryRead(Operation operation, Exchange exchange) {
+  private static boolean isOrdinaryRead(Operation operation, HttpExchange exchange) {
     return operation.method.equals("GET")
         && !operation.path.endsWith("/health")
         && !operation.route.produces().equals(Route.EVENT_STREAM)
         && !isSlow(operation, exchange);
   }
 
-  private static boolean isSlow(Operation operation, Exchange exchange) {
+  private static boolean isSlow(Operation operation, HttpExchange exchange) {
     return exchange.query().containsKey("minIndex")
         || exchange.query().containsKey("wait")
         || (operation.method.equals("GET")
@@ -217,7 +220,7 @@ public final class Router {
             : operation.role == Role.VIEWER);
   }
 
-  private boolean hasLargeResponse(Exchange exchange) {
+  private boolean hasLargeResponse(HttpExchange exchange) {
     Optional<String> dpid =
         Optional.ofNullable(exchange.pathParameters().get("dpid")).or(() -> exchange.query("dpid"));
     try {
@@ -227,7 +230,7 @@ public final class Router {
     }
   }
 
-  private void serveAudited(RequestBinder binder, Exchange exchange, byte[] body) {
+  private void serveAudited(RequestBinder binder, HttpExchange exchange, byte[] body) {
     Operation operation = binder.operation;
     boolean changes = !operation.method.equals("GET");
     boolean audited = changes ? operation.role.includes(Role.OPERATOR) : operation.route.audited();
@@ -245,7 +248,7 @@ public final class Router {
   }
 
   private void serveWithPermits(
-      Exchange exchange, IntConsumer auditEntry, boolean isSlow, Serving serving) {
+      HttpExchange exchange, IntConsumer auditEntry, boolean isSlow, Serving serving) {
     boolean changes = !exchange.method().equals("GET") && !exchange.wantsOnlyHead();
     List<Runnable> permits = new ArrayList<>();
     try {
@@ -274,7 +277,8 @@ public final class Router {
   }
 
   /** Without a majority of the replicas, a change fails at once, before anything is submitted. */
-  private void serve(RequestBinder binder, Exchange exchange, Object[] arguments) throws Exception {
+  private void serve(RequestBinder binder, HttpExchange exchange, Object[] arguments)
+      throws Exception {
     boolean replicated = binder.operation.route.replicated();
     boolean changes = replicated && !binder.operation.method.equals("GET");
     Optional<String> outage = changes ? health.outage() : Optional.empty();

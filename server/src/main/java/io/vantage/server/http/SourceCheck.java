@@ -20,9 +20,12 @@ import java.util.function.Predicate;
 record SourceCheck(Predicate<String> isOwnName, Predicate<String> isTrustedOrigin) {
   private static final String ALLOW_ORIGIN = "Access-Control-Allow-Origin";
 
-  void check(Exchange exchange) {
+  void check(HttpExchange exchange) {
     if (exchange.path().equals("/health")) {
       return;
+    }
+    if (exchange.head.headers().getAll(HttpHeaderNames.HOST).size() > 1) {
+      throw ApiException.badRequest("Host", "must be given once");
     }
     String name = nameIn(exchange.host());
     Optional<String> origin = exchange.header(HttpHeaderNames.ORIGIN);

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -67,18 +68,18 @@ public final class WebSocket {
     default void onClosed(boolean isOnPurpose) {}
   }
 
-  private final Connection connection;
+  private final ClientConnection connection;
   private final AtomicBoolean isClosing = new AtomicBoolean();
 
   private volatile int messageLimit = Integer.MAX_VALUE;
 
-  private WebSocket(Connection connection) {
+  private WebSocket(ClientConnection connection) {
     this.connection = connection;
   }
 
   /** Answers the handshake of a client. Fails with status 426 if the request is none. */
   static void accept(
-      Exchange exchange,
+      HttpExchange exchange,
       RequestReader reader,
       int maxMessageBytes,
       Function<WebSocket, Listener> onOpen) {
@@ -127,7 +128,7 @@ public final class WebSocket {
     connection.channel.config().setAutoRead(true);
   }
 
-  /** Limits the client's next messages further than {@link Exchange#upgrade} has. */
+  /** Limits the client's next messages further than {@link HttpExchange#upgrade} has. */
   public void limitMessages(int maxBytes) {
     messageLimit = maxBytes;
   }
@@ -208,7 +209,8 @@ public final class WebSocket {
           if (!isClosing.getAndSet(true)) {
             var _ = context.writeAndFlush(last.retain());
           }
-          var _ = context.close();
+          // Our own close frame may still wait for the event loop.
+          connection.execute(context::close);
         }
         case TextWebSocketFrame _ when isOpen() ->
             listener.onText(ByteBufUtil.getBytes(frame.content()));
@@ -238,7 +240,7 @@ public final class WebSocket {
             close(broken.closeStatus().code(), broken.closeStatus().reasonText());
         case TooLongFrameException _ ->
             close(WebSocketCloseStatus.MESSAGE_TOO_BIG.code(), "Message too big");
-        case IOException _ -> disconnect();
+        case IOException _, PrematureChannelClosureException _ -> disconnect();
         default -> {
           LOG.warn("closing the WebSocket of {}", connection.remote, cause);
           close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR.code(), "");

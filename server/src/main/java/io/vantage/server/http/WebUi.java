@@ -52,7 +52,7 @@ public final class WebUi {
    * Registers the handlers. The files need no token, because the web UI gets all its data from the
    * API.
    */
-  public static void register(Routes routes) {
+  public static void register(RouteTable routes) {
     Authenticator.MinimumRole anyone = new Authenticator.MinimumRole(Role.ANYONE);
     for (String method : List.of("GET", "HEAD")) {
       routes.add(method, "/", anyone, exchange -> serve(exchange, "index.html"));
@@ -77,7 +77,7 @@ public final class WebUi {
     }
   }
 
-  private static void serve(Exchange exchange, String name) {
+  private static void serve(HttpExchange exchange, String name) {
     Matcher file = FILE.matcher(name);
     String folder = LIBRARY_FOLDERS.getOrDefault(name, FOLDER);
     InputStream content = file.matches() ? WebUi.class.getResourceAsStream(folder + name) : null;

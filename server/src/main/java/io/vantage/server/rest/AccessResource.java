@@ -13,7 +13,7 @@ import io.vantage.server.api.cluster.AccessApi;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.http.Authenticator;
-import io.vantage.server.http.Exchange;
+import io.vantage.server.http.HttpExchange;
 import io.vantage.server.security.Credentials;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Token;
@@ -37,7 +37,7 @@ record AccessResource(
     Authenticator authenticator,
     AuditLog audit,
     ClusterHealth health,
-    Exchange http)
+    HttpExchange http)
     implements AccessApi {
 
   private Tokens tokens() {

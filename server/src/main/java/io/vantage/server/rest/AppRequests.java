@@ -7,7 +7,7 @@ import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.apps.AppControl;
-import io.vantage.server.http.Exchange;
+import io.vantage.server.http.HttpExchange;
 import io.vantage.server.http.HttpRequest;
 import io.vantage.server.remote.RemoteApps;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ import tools.jackson.core.JacksonException;
 record AppRequests(AppControl apps) {
   static final String PATH = Operation.PREFIX + "apps/{app}/api/<path>";
 
-  void serve(Exchange http, byte[] body) {
+  void serve(HttpExchange http, byte[] body) {
     String app = http.pathParameters().get("app");
     AppRequest request =
         new AppRequest(

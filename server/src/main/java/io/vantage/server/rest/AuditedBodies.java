@@ -9,7 +9,7 @@ import io.vantage.server.api.Json;
 import io.vantage.server.api.schema.Operation;
 import io.vantage.server.apps.Secrets;
 import io.vantage.server.backup.ExportText;
-import io.vantage.server.http.Exchange;
+import io.vantage.server.http.HttpExchange;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -26,7 +26,7 @@ record AuditedBodies(Secrets secrets) {
   private static final byte[] NOTHING = {};
 
   /** Returns what may be recorded of a body. */
-  byte[] of(Exchange request, byte[] body) {
+  byte[] of(HttpExchange request, byte[] body) {
     try {
       return switch (request.template().replace(Operation.PREFIX, "")) {
         case "apps/{app}/settings" ->

@@ -20,7 +20,7 @@ import io.vantage.server.api.network.CounterApi;
 import io.vantage.server.api.network.CounterCsv;
 import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.http.ConcurrencyLimit;
-import io.vantage.server.http.Exchange;
+import io.vantage.server.http.HttpExchange;
 import io.vantage.server.http.ResponseStream;
 import io.vantage.server.switches.SwitchRequests;
 import java.io.InputStream;
@@ -32,13 +32,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Serves counters for one request, which blocks its HTTP thread. */
 record CounterResource(
-    PortCounterReader reader, SwitchRequests requests, ConcurrencyLimit streams, Exchange http)
+    PortCounterReader reader, SwitchRequests requests, ConcurrencyLimit streams, HttpExchange http)
     implements CounterApi {
   static final int MAX_STREAMS = 16;
 
@@ -82,17 +83,19 @@ record CounterResource(
   public InputStream followCounters(Optional<DatapathId> dpid, int seconds) {
     Runnable release = streams.acquire(Optional.empty());
     ResponseStream out = http.beginEventStream();
+    CountDownLatch disconnected = new CountDownLatch(1);
+    out.onDisconnect(disconnected::countDown);
     try {
       Optional<Reading> before = Optional.empty();
       while (true) {
         long next = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         Reading now = reader.readAll(dpid);
         String data = new String(Json.write(toResponse(before.orElse(now), now)), UTF_8);
-        if (!out.write(("event: counters\ndata: " + data + "\n\n").getBytes(UTF_8)).get()) {
+        if (!out.write(("event: counters\ndata: " + data + "\n\n").getBytes(UTF_8)).get()
+            || disconnected.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
           return InputStream.nullInputStream();
         }
         before = Optional.of(now);
-        Await.time(next);
       }
     } catch (InterruptedException | ExecutionException | ApiException replicaHasStopped) {
       return InputStream.nullInputStream();

@@ -3,14 +3,14 @@ package io.vantage.server.rest;
 import com.google.common.io.Resources;
 import io.vantage.server.api.cluster.DocumentationApi;
 import io.vantage.server.api.schema.RawResponse;
-import io.vantage.server.http.Exchange;
+import io.vantage.server.http.HttpExchange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the documentation of the API, for one request. */
-record DocumentationResource(Supplier<ObjectNode> document, Exchange http)
+record DocumentationResource(Supplier<ObjectNode> document, HttpExchange http)
     implements DocumentationApi {
   @Override
   public RawResponse getDocs() {

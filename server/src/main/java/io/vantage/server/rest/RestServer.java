@@ -56,11 +56,11 @@ import io.vantage.server.events.Subscribers;
 import io.vantage.server.http.Auditor;
 import io.vantage.server.http.Authenticator;
 import io.vantage.server.http.ConcurrencyLimit;
-import io.vantage.server.http.Exchange;
+import io.vantage.server.http.HttpExchange;
 import io.vantage.server.http.HttpServer;
 import io.vantage.server.http.Https;
+import io.vantage.server.http.RouteTable;
 import io.vantage.server.http.Router;
-import io.vantage.server.http.Routes;
 import io.vantage.server.http.WebUi;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Tokens;
@@ -135,7 +135,7 @@ public final class RestServer implements AutoCloseable {
             identity.authorityFile().toString()));
   }
 
-  private void register(Routes routes) {
+  private void register(RouteTable routes) {
     ReplicatedState state = admin.state;
     Cluster cluster = state.cluster();
     AppControl apps = admin.apps;
@@ -243,13 +243,13 @@ public final class RestServer implements AutoCloseable {
   }
 
   /** Returns what the caller of a request must not see. */
-  private Secrets secretsFor(Exchange http) {
+  private Secrets secretsFor(HttpExchange http) {
     return http.caller().orElseThrow().role().includes(Role.OPERATOR)
         ? Secrets.NONE
         : Secrets.of(admin.apps);
   }
 
-  private HealthResponse reportHealth(Exchange http) {
+  private HealthResponse reportHealth(HttpExchange http) {
     HealthResponse response = admin.health.local();
     http.setStatus(response.ready() ? 200 : ApiException.UNAVAILABLE);
     return response;

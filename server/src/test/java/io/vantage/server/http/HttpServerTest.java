@@ -29,12 +29,13 @@ class HttpServerTest {
   private static final int LARGE_BYTES = 2 << 20;
   private static final String LAST = "Host: localhost\r\nConnection: close\r\n";
 
-  private final CompletableFuture<Connection> download = new CompletableFuture<>();
+  private final CompletableFuture<ClientConnection> download = new CompletableFuture<>();
+  private final CompletableFuture<Void> streamEnded = new CompletableFuture<>();
   private final HttpServer server =
       new HttpServer("127.0.0.1", 0, _ -> false, _ -> false, Optional.empty(), this::register);
   private final Socket client = new Socket();
 
-  private void register(Routes routes) {
+  private void register(RouteTable routes) {
     for (String method : new String[] {"GET", "HEAD"}) {
       routes.add(
           method,
@@ -52,6 +53,14 @@ class HttpServerTest {
             download.complete(it.connection);
           });
     }
+    routes.add(
+        "GET",
+        "/events",
+        ANYONE,
+        it -> {
+          await().until(it.connection.channel::isInputShutdown);
+          it.beginEventStream().onDisconnect(() -> streamEnded.complete(null));
+        });
     routes.addAsync(
         "PUT",
         "/length",
@@ -101,6 +110,8 @@ class HttpServerTest {
           /echo/a/            | 200 | {text=a} {}
           /echo/a?b=c+d;e&    | 200 | {text=a} {b=[c d;e]}
           /echo/grün?b=%C3%BC | 200 | {text=grün} {b=[ü]}
+          http://[::1]/echo/a | 200 | {text=a} {}
+          http://other/echo/a | 403 | the host name other is neither
           /echo/100%          | 400 | path: has a broken escape
           /echo/a?b=100%      | 400 | query: has a broken escape
           /echo/a b           | 400 | the request is not valid HTTP
@@ -138,6 +149,22 @@ class HttpServerTest {
 
     assertThat(readUntil("\r\n\r\n")).startsWith("HTTP/1.1 200").doesNotContain("chunked");
     assertThat(ByteStreams.exhaust(client.getInputStream())).isEqualTo(LARGE_BYTES);
+  }
+
+  @Test
+  void shouldEndAnEventStreamWhoseClientHasLeftBeforeItBegan() throws IOException {
+    send("GET /events HTTP/1.1\r\n" + LAST + "\r\n");
+    client.shutdownOutput();
+
+    await().until(streamEnded::isDone);
+  }
+
+  @Test
+  void shouldSayThatABodyHasEndedEarly() throws IOException {
+    send("PUT /length HTTP/1.1\r\n" + LAST + "Content-Length: 20\r\n\r\nab");
+    client.shutdownOutput();
+
+    assertThat(readAll()).startsWith("HTTP/1.1 400").contains("body: has ended early");
   }
 
   @Test

@@ -8,7 +8,7 @@ import io.vantage.server.api.schema.Role;
 import io.vantage.server.http.Authenticator;
 import io.vantage.server.http.HttpServer;
 import io.vantage.server.http.RequestBinder;
-import io.vantage.server.http.Routes;
+import io.vantage.server.http.RouteTable;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.server.local.RelayAddresses;
 import io.vantage.testbed.topology.Coordinates;
@@ -78,7 +78,7 @@ public final class WanEmulator implements WanApi, AutoCloseable {
     }
   }
 
-  private void register(Routes routes) {
+  private void register(RouteTable routes) {
     RequestBinder.serveAll(routes, WanApi.class, this);
     // A browser asks this before it sends a change to another origin.
     routes.add(

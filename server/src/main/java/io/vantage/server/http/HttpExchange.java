@@ -37,12 +37,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One HTTP request and its response. The response is sent when the handler has finished, unless the
  * handler has begun an event stream or a WebSocket. Only one thread may use an exchange at a time.
  */
-public final class Exchange {
+public final class HttpExchange {
   private static final Supplier<String> NOW =
       Suppliers.memoizeWithExpiration(
           () -> DateFormatter.format(Date.from(Instant.now())), Duration.ofSeconds(1));
@@ -50,6 +52,8 @@ public final class Exchange {
   /** The limit of the request line bounds the parameters. Netty would drop the rest silently. */
   private static final QueryStringDecoder.Builder QUERIES =
       QueryStringDecoder.builder().semicolonIsNormalChar(true).maxParams(Integer.MAX_VALUE);
+
+  private static final Pattern SCHEME_AND_HOST = Pattern.compile("https?://([\\w.:\\[\\]-]+)(?=/)");
 
   /** The body of a response. */
   sealed interface Content {}
@@ -65,8 +69,8 @@ public final class Exchange {
   }
 
   final io.netty.handler.codec.http.HttpRequest head;
-  final RequestBody body;
-  final Connection connection;
+  final IncomingBody body;
+  final ClientConnection connection;
   private final RequestReader reader;
   private final QueryStringDecoder target;
   private final HttpHeaders responseHeaders = new DefaultHttpHeaders();
@@ -77,17 +81,23 @@ public final class Exchange {
   private int status = HttpResponseStatus.OK.code();
   private Content content = new Bytes(new byte[0]);
 
-  Exchange(
+  HttpExchange(
       io.netty.handler.codec.http.HttpRequest head,
-      RequestBody body,
-      Connection connection,
+      IncomingBody body,
+      ClientConnection connection,
       RequestReader reader) {
     this.head = head;
     this.body = body;
     this.connection = connection;
     this.reader = reader;
     // Netty reads the request line as Latin-1, but curl sends UTF-8 without escaping it.
-    this.target = QUERIES.build(new String(head.uri().getBytes(ISO_8859_1), UTF_8));
+    String uri = new String(head.uri().getBytes(ISO_8859_1), UTF_8);
+    Matcher absolute = SCHEME_AND_HOST.matcher(uri);
+    if (absolute.lookingAt()) {
+      head.headers().set(HOST, absolute.group(1)); // RFC 9112, section 3.2.2
+      uri = uri.substring(absolute.end());
+    }
+    this.target = QUERIES.build(uri);
   }
 
   // ---- the request

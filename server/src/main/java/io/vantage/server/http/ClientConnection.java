@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Netty's callbacks run on the connection's event loop. All other methods are thread-safe.
  */
-final class Connection extends ChannelDuplexHandler {
+final class ClientConnection extends ChannelDuplexHandler {
   static final int MAX_CONNECTIONS = 512;
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -57,7 +57,7 @@ final class Connection extends ChannelDuplexHandler {
   private long activeNanos = System.nanoTime();
   private int pendingWrites;
 
-  Connection(SocketChannel channel, Limits limits) {
+  ClientConnection(SocketChannel channel, Limits limits) {
     this.channel = channel;
     this.local = channel.localAddress();
     this.remote = channel.remoteAddress();

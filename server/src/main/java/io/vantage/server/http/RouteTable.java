@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  *
  * <p>Add all routes on one thread, before the server starts.
  */
-public final class Routes {
+public final class RouteTable {
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private record Entry(
@@ -33,7 +33,7 @@ public final class Routes {
       String template,
       List<String> segments,
       MinimumRole role,
-      Function<Exchange, CompletableFuture<Void>> handler) {
+      Function<HttpExchange, CompletableFuture<Void>> handler) {
 
     boolean matches(List<String> path) {
       boolean takesRest = segments.getLast().startsWith("<");
@@ -62,17 +62,17 @@ public final class Routes {
   }
 
   private final ListMultimap<String, Entry> byMethod = ArrayListMultimap.create();
-  private BiConsumer<Exchange, MinimumRole> authorizer = (_, _) -> {};
+  private BiConsumer<HttpExchange, MinimumRole> authorizer = (_, _) -> {};
 
-  Routes() {}
+  RouteTable() {}
 
   /** Sets the check that runs before each handler, and throws to refuse a request. */
-  public void setAuthorizer(BiConsumer<Exchange, MinimumRole> authorizer) {
+  public void setAuthorizer(BiConsumer<HttpExchange, MinimumRole> authorizer) {
     this.authorizer = authorizer;
   }
 
   /** Adds a handler that sets the response before it returns. It may block. */
-  public void add(String method, String path, MinimumRole role, Consumer<Exchange> handler) {
+  public void add(String method, String path, MinimumRole role, Consumer<HttpExchange> handler) {
     addAsync(
         method,
         path,
@@ -88,12 +88,12 @@ public final class Routes {
       String method,
       String path,
       MinimumRole role,
-      Function<Exchange, CompletableFuture<Void>> handler) {
+      Function<HttpExchange, CompletableFuture<Void>> handler) {
     byMethod.put(method, new Entry(method, path, split(path), role, handler));
   }
 
   /** Authorizes a request, and calls its handler. Fails with status 404 or 405 if there is none. */
-  CompletableFuture<Void> serve(Exchange exchange) {
+  CompletableFuture<Void> serve(HttpExchange exchange) {
     List<String> path = split(exchange.path());
     for (Entry entry : byMethod.asMap().getOrDefault(exchange.method(), List.of())) {
       if (entry.matches(path)) {
@@ -118,7 +118,7 @@ public final class Routes {
   }
 
   /** Returns the error for a request that matches no route, with valid methods or paths. */
-  private ApiException noRoute(Exchange exchange) {
+  private ApiException noRoute(HttpExchange exchange) {
     List<String> path = split(exchange.path());
     String methods =
         byMethod.values().stream()

@@ -24,7 +24,7 @@ import java.util.function.Function;
  *
  * <p>A worker thread calls {@link #receive}. The other methods run on the connection's event loop.
  */
-final class RequestBody {
+final class IncomingBody {
   private static final int STEP_BYTES = 32 << 10;
 
   /** The minimum transfer rate. It applies after {@link #GRACE_PERIOD}. */
@@ -33,7 +33,7 @@ final class RequestBody {
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
   private final HttpRequest head;
-  private final Connection connection;
+  private final ClientConnection connection;
   private final SharedLimit.Usage share;
   private final Executor workers;
   private final CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -49,7 +49,8 @@ final class RequestBody {
    *
    * @param memory limits all bodies that are arriving. It evicts the least active clients first.
    */
-  RequestBody(HttpRequest head, Connection connection, SharedLimit memory, Executor workers) {
+  IncomingBody(
+      HttpRequest head, ClientConnection connection, SharedLimit memory, Executor workers) {
     this.head = head;
     this.connection = connection;
     this.share = memory.open(connection::close);
@@ -147,7 +148,7 @@ final class RequestBody {
   /** Gives up a body that has not arrived, because the request or its connection has ended. */
   void discard() {
     if (!result.isDone()) {
-      fail(ApiException.badRequest("body", "could not be read: the connection was closed"));
+      fail(ApiException.badRequest("body", "has ended early"));
     }
   }
 
