@@ -49,7 +49,7 @@ TASKS = (
     Task("replica list", "GET replicas"),
     Task("partition list", "GET partitions"),
     Task("seer status", "GET seer"),
-    Task("export", "GET export"),
+    Task("export", "GET export", "request('GET', 'export', format='json')"),
 )
 
 

@@ -61,7 +61,7 @@ class Benchmark:
 BENCHMARKS = {
     each.measure.__name__.replace("_", "-"): each
     for each in (
-        Benchmark(emulated.idle, SizedVantage, variants=[(3, 34), (7, 34), (3, 1_000), (7, 1_000)]),
+        Benchmark(emulated.idle, SizedVantage, variants=[(3, 34), (7, 34), (3, 1_000)]),
         Benchmark(interfaces.interfaces, variants=[(4, 8, 40), (200, 2_000, 50_000)]),
         Benchmark(emulated.writes, peers=[Etcd()]),
         Benchmark(emulated.cluster_size, LocalCluster, [Etcd()], [(3, 3), (3, 12), (5, 5), (7, 7)]),

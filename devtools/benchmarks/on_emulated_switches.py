@@ -33,7 +33,7 @@ def idle_cost(vantage: Vantage, ring: Switches, seconds: float) -> tuple[float, 
 
 
 def idle(vantage: Vantage, seconds: float, replicas: int, switches: int) -> Figures:
-    """3 and 7 replicas with 34 and 1,000 idle switches"""
+    """3 and 7 replicas with 34 idle switches, and 3 with 1,000"""
     with Switches(switches, vantage.hosts):
         await_ring(vantage, switches, pause=2)
         time.sleep(2 * seconds)
