@@ -59,22 +59,23 @@ final class IncomingBody {
 
   /** Returns the body. The future completes on a worker, or fails with an {@link ApiException}. */
   CompletableFuture<byte[]> receive(int limit) {
-    if (result.state() == CompletableFuture.State.SUCCESS && result.resultNow().length <= limit) {
-      return result;
-    } else if (result.state() == CompletableFuture.State.SUCCESS
-        || HttpUtil.getContentLength(head, 0L) > limit) {
+    if (HttpUtil.getContentLength(head, 0L) > limit) {
       return CompletableFuture.failedFuture(tooLarge(limit));
     }
-    connection.execute(() -> resume(limit));
-    return result
-        .handleAsync((_, _) -> result, task -> Async.tryExecute(workers, task))
-        .thenCompose(Function.identity())
+    return (result.isDone() ? result : awaitRest(limit))
         .thenApply(all -> {
           if (all.length > limit) {
             throw tooLarge(limit);
           }
           return all;
         });
+  }
+
+  private CompletableFuture<byte[]> awaitRest(int limit) {
+    connection.execute(() -> resume(limit));
+    return result
+        .handleAsync((_, _) -> result, task -> Async.tryExecute(workers, task))
+        .thenCompose(Function.identity());
   }
 
   private static ApiException tooLarge(int limit) {

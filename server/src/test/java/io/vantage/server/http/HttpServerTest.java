@@ -176,6 +176,18 @@ class HttpServerTest {
   }
 
   @Test
+  void shouldAcceptABodyThatArrivesWhileItsRequestIsDispatched() throws IOException {
+    client.setTcpNoDelay(true);
+    for (int i = 0; i < 1_000; i++) {
+      send("PUT /length HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n");
+      send("ab");
+
+      assertThat(readUntil("\r\n\r\n")).startsWith("HTTP/1.1 200");
+      assertThat(readUntil("=2")).isEqualTo("=2");
+    }
+  }
+
+  @Test
   void shouldAskForABodyThatTheClientHoldsBack() throws IOException {
     send("PUT /length HTTP/1.1\r\n" + LAST + "Expect: 100-continue\r\n");
     send("Content-Length: " + MAX_BODY_BYTES + "\r\n\r\n");
